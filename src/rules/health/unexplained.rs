@@ -312,11 +312,27 @@ fn unhealthy_answer(facts: &Facts, words: &Words) -> Option<Trouble> {
     let is_bad = |answer: &&HealthAnswer| {
         answer.health != Health::Healthy && is_voter(answer.member) && !is_collector_error(answer)
     };
-    let bad = facts.health.iter().find(is_bad)?;
+    let bad = facts.health.iter().filter(is_bad).min_by_key(|bad| has_passed_since(facts, bad))?;
     let is_of_metrics = bad.quote.citation().path().ends_with(".prom.stderr");
-    let sentence =
-        if is_of_metrics { words.trouble.bad_metrics_answer } else { words.trouble.bad_answer };
+    let sentence = if is_of_metrics {
+        words.trouble.bad_metrics_answer
+    } else if has_passed_since(facts, bad) {
+        words.trouble.earlier_bad_answer
+    } else {
+        words.trouble.bad_answer
+    };
     Some(trouble_at(facts, sentence, &bad.quote, Some(bad.member), []))
+}
+
+/// Twice etcdctl's default `--command-timeout`. Checks that began closer together may overlap.
+const MIN_SECS_BETWEEN_CHECKS: i64 = 10;
+
+/// Whether a member passed a check well after this failure. That gives no all-clear: the fault may
+/// come and go, or lie on the way from the first host.
+fn has_passed_since(facts: &Facts, bad: &HealthAnswer) -> bool {
+    let passed = facts.answers_of(bad.member).filter(|it| it.health == Health::Healthy);
+    let mut gaps = passed.filter_map(|good| good.when?.difference(&bad.when?));
+    gaps.any(|gap| gap.as_secs() >= MIN_SECS_BETWEEN_CHECKS)
 }
 
 /// Reports a slow healthy response, if at least half of all responses were slow.

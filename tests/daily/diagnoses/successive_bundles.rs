@@ -138,3 +138,11 @@ fn a_member_that_a_majority_has_removed_is_no_longer_down() {
         assert_eq!(is_clear, is_healthy, "{left}: {}", verdict.headline);
     }
 }
+
+#[test]
+fn a_failed_check_is_called_earlier_if_another_host_saw_a_later_one_pass() {
+    let failed = bundle("db-1", 2, &health(Some(3)), &etcd_ps_line(1));
+    let verdict = diagnosis(&[failed, bundle("db-2", 3, &health(None), &etcd_ps_line(2))]).verdict;
+    assert_eq!(verdict.primary, None);
+    assert!(verdict.headline.contains("but failed an earlier one"), "{}", verdict.headline);
+}
