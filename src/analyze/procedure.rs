@@ -158,7 +158,12 @@ fn default_members(
         Subject::Cluster if voters.iter().any(is_affected) => {
             voters.iter().copied().filter(is_affected).collect()
         }
-        Subject::Cluster => Vec::from_iter(running().next().or(voters.first().copied())),
+        Subject::Cluster => {
+            let is_unstarted = |at: &MemberIndex| {
+                facts.member(*at).and_then(|it| it.started.as_ref()).is_some_and(|it| !it.value)
+            };
+            Vec::from_iter(running().next().or(voters.iter().copied().min_by_key(is_unstarted)))
+        }
         _ if facts.members.len() == 1 && voters.len() == 1 => voters.clone(),
         Subject::Survivor => {
             // The raft index of a new cluster soon passes that of the old one.

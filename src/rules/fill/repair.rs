@@ -33,7 +33,8 @@ impl StepContext<'_> {
             "distribution" => self.platform().distribution().map(str::to_owned),
             "rolling" => (!self.holds("only-member")).then(String::new),
             "other-host" => hosts(Vec::from_iter(self.other_member())),
-            "all-hosts" => hosts(known_voters(self.facts)),
+            "all-hosts" => hosts(self.restored_voters()),
+            "left-out" => hosts(self.left_out_of_restore()),
             "listed-id" => self.unquoted_value("id"),
             "other-ip" => self.in_shell("healthy-ip", 0),
             // Other platforms choose the image themselves.
@@ -100,6 +101,23 @@ impl StepContext<'_> {
             "pods-selector" => self.argument_of("select", "-l "),
             _ => self.flags_value(name),
         }
+    }
+
+    /// The voters that never started. A restored cluster would wait for them, and they may have no
+    /// host. Platforms that manage etcd choose the members themselves.
+    pub(super) fn left_out_of_restore(&self) -> Vec<MemberIndex> {
+        let mut voters = known_voters(self.facts);
+        voters.retain(|at| {
+            let of_member = StepContext { members: std::slice::from_ref(at), ..*self };
+            self.has_command("self-managed") && of_member.holds("only-listed")
+        });
+        voters
+    }
+
+    /// The members of the cluster after a restore.
+    pub(in crate::rules) fn restored_voters(&self) -> Vec<MemberIndex> {
+        let left_out = self.left_out_of_restore();
+        known_voters(self.facts).into_iter().filter(|at| !left_out.contains(at)).collect()
     }
 
     /// Returns the rest of a platform's command behind `start`.

@@ -91,6 +91,9 @@ impl StepContext<'_> {
             // Without year and zone `--since` would guess: `Aug 28 09:36:01` to the ten minutes
             // `Aug 28 09:3`.
             "minutes" => ten_minutes(self.last.filter(|last| last.at.is_none())?.as_read.raw()),
+            "endpoints" if self.values.contains_key("of-restore") => {
+                self.all_endpoints(&self.left_out_of_restore()).map(|all| all.join(","))
+            }
             "endpoints" => self.all_endpoints(&[]).map(|all| all.join(",")),
             "other-endpoints" => self.others().map(|all| all.join(",")),
             "healthy-endpoints" => self.values.get(name).cloned().or_else(|| {

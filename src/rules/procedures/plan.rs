@@ -96,11 +96,13 @@ impl Procedure {
         let Some((_, variant)) = self.document(context.words).variant(context.platform()) else {
             return Vec::new();
         };
-        let all = known_voters(context.facts);
+        let is_restore = self.name == "restore-backup";
+        let all = if is_restore { context.restored_voters() } else { known_voters(context.facts) };
         let others: Vec<MemberIndex> =
             all.iter().copied().filter(|at| !context.preconditions().is_chosen(*at)).collect();
         let chosen = context.members.get(..1).unwrap_or_default();
         let mut values = context.values.clone();
+        values.extend(is_restore.then(|| ("of-restore", String::new())));
         let lasting = self.lasting_member(context);
         values.extend(lasting.map(|at| ("lasting-host", list(&[context.host(at)]))));
         let cluster = match self.subject {

@@ -198,3 +198,15 @@ fn a_defragmentation_of_unknown_members_asks_for_the_endpoint() {
     let defrag = commands.find(|command| command.contains("60s defrag")).unwrap();
     assert!(defrag.contains("<ENDPOINT>"), "{defrag}");
 }
+
+#[test]
+fn a_restore_leaves_out_a_voter_that_never_started() {
+    let list = "a1, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n\
+                a2, unstarted, , http://10.0.0.2:2380, , false\n";
+    let evidence = read_files(&[("member-list.txt", list)]);
+    let restore = Procedure::named("restore-backup").unwrap();
+    let page = analyze::procedure(restore, Some(&evidence), Choice::default(), &EN).unwrap();
+    assert!(page.contains("--initial-cluster=db-1=http://10.0.0.1:2380 "), "{page}");
+    assert!(page.contains("Leave out 10.0.0.2,"), "{page}");
+    assert_eq!(page.matches("10.0.0.2").count(), 1, "{page}");
+}
