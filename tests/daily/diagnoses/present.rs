@@ -9,12 +9,12 @@ const TIMED_OUT: &str = "dial tcp 10.0.0.9:2380: i/o timeout";
 const CLOSED: &str = "failed to read on stream Message (unexpected EOF)";
 
 /// Returns a line at a second after 10:20. The bundles are collected at second 600.
-fn line(second: u32, rest: &str) -> String {
+pub(super) fn line(second: u32, rest: &str) -> String {
     let time = format!("2026-03-09T10:{}:{:02}.5Z", 20 + second / 60, second % 60);
     format!("{{\"level\":\"info\",\"ts\":\"{time}\",\"caller\":\"a/b.go:1\",\"msg\":{rest}}}\n")
 }
 
-fn start(second: u32) -> String {
+pub(super) fn start(second: u32) -> String {
     let published = r#""published local member to cluster through raft","local-member-id":"1d01e4","local-member-attributes":"{Name:m1 ClientURLs:[https://10.0.0.1:2379]}","cluster-id":"c1""#;
     line(second, r#""starting an etcd server","etcd-version":"3.5.30","name":"m1""#)
         + &up(second, 2)
@@ -22,7 +22,7 @@ fn start(second: u32) -> String {
         + &line(second + 1, published)
 }
 
-fn stop(second: u32) -> String {
+pub(super) fn stop(second: u32) -> String {
     line(second, r#""received signal; shutting down","signal":"terminated""#)
 }
 
@@ -36,7 +36,7 @@ fn lost(second: u32, peer: u8, error: &str) -> String {
 }
 
 /// Returns the loss of a link, and the prober's complaints of the next ten seconds.
-fn cut(second: u32, peer: u8, error: &str) -> String {
+pub(super) fn cut(second: u32, peer: u8, error: &str) -> String {
     let probe = format!(
         r#""prober detected unhealthy status","remote-peer-id":"{peer}d01e4","rtt":"0s","error":"{error}""#
     );
@@ -49,7 +49,7 @@ fn election(second: u32, term: u32) -> String {
     said("lost") + &said("elected")
 }
 
-fn collected(healthy: &[u8], lines: &[String]) -> Bundle {
+pub(super) fn collected(healthy: &[u8], lines: &[String]) -> Bundle {
     Bundle::new(healthy).with(
         "journal/etcd.log",
         "journalctl -u etcd",
@@ -58,7 +58,7 @@ fn collected(healthy: &[u8], lines: &[String]) -> Bundle {
 }
 
 /// Diagnoses healthy members, with samples that show no election and only fast fsyncs.
-fn calm(lines: &[String]) -> Diagnosis {
+pub(super) fn calm(lines: &[String]) -> Diagnosis {
     let sample = |fsyncs: u32| {
         let name = "etcd_disk_wal_fsync_duration_seconds";
         let buckets = ["0.008", "0.128", "0.256", "0.512", "1.024", "+Inf"]
@@ -73,7 +73,7 @@ fn calm(lines: &[String]) -> Diagnosis {
     collected(&[1, 2, 3], lines).metrics(1, [&sample(1000), &sample(2000)]).diagnose()
 }
 
-fn state(diagnosis: &Diagnosis, code: &str) -> Option<State> {
+pub(super) fn state(diagnosis: &Diagnosis, code: &str) -> Option<State> {
     diagnosis.findings.iter().find(|it| it.code.as_str() == code).map(|it| it.state)
 }
 
@@ -372,40 +372,5 @@ fn a_starting_peer_may_ask_for_a_replaced_member() {
         let diagnosis = calm(&[line(598, &request).repeat(lines)]);
         assert_eq!(is_active(&diagnosis, "member.mismatch"), is_fault, "{asked} {lines}");
         assert_eq!(diagnosis.verdict.primary.unwrap().is_healthy(), !is_fault);
-    }
-}
-
-#[test]
-fn a_restore_ends_the_errors_about_a_peer_that_it_left_out() {
-    for error in [
-        TIMED_OUT,
-        "x509: certificate has expired or is not yet valid",
-        "x509: certificate signed by unknown authority",
-        "tls: first record does not look like a TLS handshake",
-    ] {
-        let ended = calm(&[cut(540, 9, error), stop(560), start(562)]);
-        assert!(ended.verdict.primary.is_some_and(|code| code.is_healthy()), "{error}");
-        let lasting = calm(&[stop(560), start(562), cut(588, 9, error)]);
-        assert!(!lasting.verdict.primary.is_some_and(|code| code.is_healthy()), "{error}");
-    }
-}
-
-#[test]
-fn a_damaged_database_ends_with_a_replacement_that_only_a_peer_has_logged() {
-    let status = r#"[{"Endpoint":"https://10.0.0.2:2379","Status":{"header":{"cluster_id":193,"member_id":2949604,"revision":9,"raft_term":2},"version":"3.5.30","dbSize":20480,"leader":2949604,"raftIndex":20,"raftTerm":2}}]"#;
-    let removal =
-        r#""removed member","local-member-id":"1d01e4","removed-remote-peer-id":"9d01e4""#;
-    let crash = line(
-        400,
-        r#""restarting local member","cluster-id":"c1","local-member-id":"9d01e4""#,
-    ) + &line(
-        500,
-        r#""failed to open database","path":"/data/member/snap/db","error":"invalid database""#,
-    );
-    for (second, expected) in [(550, State::Recovered), (450, State::Active)] {
-        let bundle = collected(&[1, 2, 3], &[line(second, removal)])
-            .with("etcdctl/status.json", "etcdctl endpoint status -w json", status)
-            .with("m2:journal/etcd.log", "journalctl -u etcd", &crash);
-        assert_eq!(state(&bundle.diagnose(), "db.corrupt"), Some(expected), "{second}");
     }
 }

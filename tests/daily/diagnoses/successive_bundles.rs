@@ -4,7 +4,7 @@
 use etcd_triage::{
     analyze,
     bundle::{Input, Limits},
-    diagnosis::{Diagnosis, State},
+    diagnosis::{Code, Diagnosis, State},
     words::EN,
 };
 
@@ -134,7 +134,7 @@ fn a_member_that_a_majority_has_removed_is_no_longer_down() {
     };
     for (left, log, is_healthy) in [(2, REMOVAL, true), (2, "", false), (1, REMOVAL, false)] {
         let verdict = diagnosis(&[collect(2, 3, ""), collect(9, left, log)]).verdict;
-        let is_clear = verdict.primary.is_some_and(|code| code.is_healthy());
+        let is_clear = verdict.primary.is_some_and(Code::is_healthy);
         assert_eq!(is_clear, is_healthy, "{left}: {}", verdict.headline);
     }
 }

@@ -206,7 +206,7 @@ fn a_restore_leaves_out_a_voter_that_never_started() {
     let evidence = read_files(&[("member-list.txt", list)]);
     let restore = Procedure::named("restore-backup").unwrap();
     let page = analyze::procedure(restore, Some(&evidence), Choice::default(), &EN).unwrap();
-    assert!(page.contains("--initial-cluster=db-1=http://10.0.0.1:2380 "), "{page}");
+    assert!(page.contains("--initial-cluster='db-1=http://10.0.0.1:2380'"), "{page}");
     assert!(page.contains("Leave out 10.0.0.2,"), "{page}");
     assert_eq!(page.matches("10.0.0.2").count(), 1, "{page}");
 }
