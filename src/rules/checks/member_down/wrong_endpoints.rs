@@ -8,9 +8,7 @@ use crate::{
 /// Returns the open question when only a closed port was queried, and etcd listens on another.
 pub(super) fn wrong_port_question(facts: &Facts, wrong: &WrongPort) -> RuleResult {
     let url = format!("127.0.0.1:{}", wrong.serves);
-    let ask = format!(
-        "etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster"
-    );
+    let ask = cluster_check(&url);
     let values = Values::from([
         ("asked-port", wrong.asked.to_string()),
         ("port", wrong.serves.to_string()),
@@ -28,9 +26,7 @@ pub(super) fn wrong_port_question(facts: &Facts, wrong: &WrongPort) -> RuleResul
 /// at another.
 pub(super) fn wrong_url_question(facts: &Facts, wrong: &WrongUrl) -> RuleResult {
     let url = wrong.serves.escaped().to_string();
-    let ask = format!(
-        "etcdctl --endpoints={url} endpoint health --cluster; etcdctl --endpoints={url} endpoint status --cluster"
-    );
+    let ask = cluster_check(&url);
     let values = Values::from([
         ("asked-url", wrong.asked.escaped().to_string()),
         ("url", url),
@@ -42,4 +38,10 @@ pub(super) fn wrong_url_question(facts: &Facts, wrong: &WrongUrl) -> RuleResult 
         vec!["etcdctl endpoint health at the right URL"],
     );
     RuleResult::Unknown(Some(open.for_host(facts, facts.member_on(&wrong.host), Some(&wrong.host))))
+}
+
+/// Returns the command that asks for the health and status of all members through `url`.
+fn cluster_check(url: &str) -> String {
+    let etcdctl = format!("etcdctl --endpoints={url}");
+    format!("{etcdctl} endpoint health --cluster; {etcdctl} endpoint status --cluster")
 }
