@@ -60,6 +60,7 @@ impl<'e> NextSteps<'e> {
         self.add_collections(findings);
         self.put_quorum_first(findings);
         findings.iter_mut().for_each(|finding| self.name_others_in_checks(finding));
+        self.mark_shared_edits(primary, findings);
         for gap in gaps {
             self.revise_question(gap);
             self.ask_for_root(gap);

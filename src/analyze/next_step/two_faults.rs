@@ -1,4 +1,4 @@
-//! Relates the steps for faults on different members to each other.
+//! Relates the steps for several faults to each other.
 
 use std::collections::BTreeSet;
 
@@ -33,6 +33,11 @@ fn is_of_members(finding: &Finding) -> bool {
 /// Returns the first step that a finding has for its members' hosts.
 fn first_repair(finding: &Finding) -> Option<Step> {
     finding.steps.iter().find(|step| !step.hosts.is_empty() && !is_collection(step)).cloned()
+}
+
+/// Whether a step changes a file. A second run may hit another line, or add one again.
+fn is_edit(step: &Step) -> bool {
+    !step.edits.is_empty() || step.command.as_deref().is_some_and(|it| it.contains("sed -i"))
 }
 
 impl NextSteps<'_> {
@@ -88,6 +93,21 @@ impl NextSteps<'_> {
         for step in &mut finding.steps {
             let parts = pipelines(step.command.as_deref().unwrap_or_default());
             if parts.iter().any(|part| part.output() == Some(Output::Health)) {
+                append(&mut step.step, &format!(" {note}"));
+            }
+        }
+    }
+
+    /// Marks the edits of further causes that the primary cause has too. They stay, because each
+    /// list must work alone.
+    pub(super) fn mark_shared_edits(&self, primary: Option<Code>, findings: &mut [Finding]) {
+        let Some(first) = findings.iter().find(|it| Some(it.code) == primary) else { return };
+        let (code, steps) = (first.code, first.steps.clone());
+        let note = fill(self.words.next.shared_edit, &Values::from([("code", code.to_string())]));
+        // A report prints equal lists only once.
+        let is_further = |it: &Finding| it.is_cause() && it.code != code && it.steps != steps;
+        for step in findings.iter_mut().filter(|it| is_further(it)).flat_map(|it| &mut it.steps) {
+            if is_edit(step) && steps.contains(step) {
                 append(&mut step.step, &format!(" {note}"));
             }
         }

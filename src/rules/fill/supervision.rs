@@ -3,10 +3,11 @@
 
 use super::{
     StepContext,
+    edit::RELOAD,
     steps::{STARTS, runs},
 };
 use crate::{
-    diagnosis::{Code, Step},
+    diagnosis::{Code, Risk, Step},
     facts::MemberIndex,
     rules::{
         page::{Place, Planned},
@@ -68,7 +69,7 @@ impl StepContext<'_> {
 
     /// Fills the steps of the hindrances, once for neighbours in the list that need the same.
     fn cures(&self, found: &[(Option<MemberIndex>, Hindrance)]) -> Vec<Step> {
-        let mut steps = Vec::new();
+        let mut steps: Vec<Step> = Vec::new();
         for alike in found.chunk_by(|(_, a), (_, b)| a.cure == b.cure && a.values == b.values) {
             let Some((_, first)) = alike.first() else { continue };
             let members: Vec<MemberIndex> = alike.iter().filter_map(|(at, _)| *at).collect();
@@ -84,6 +85,15 @@ impl StepContext<'_> {
                 steps.push({ context }.next_placed_step(&placed));
             }
         }
+        steps.dedup_by(|step, before| repeats_reload(step, before));
         steps
     }
+}
+
+/// Whether a step only repeats the reload that ends the step before it. The reader may skip a step
+/// with a risk, so its reload does not count.
+fn repeats_reload(step: &Step, before: &Step) -> bool {
+    let has_reloaded = before.risk == Risk::None
+        && before.command.as_deref().is_some_and(|command| command.ends_with(RELOAD));
+    has_reloaded && step.hosts == before.hosts && step.command.as_deref() == Some(RELOAD)
 }

@@ -147,6 +147,21 @@ fn each_reason_is_named_with_its_line_and_its_cure() {
 }
 
 #[test]
+fn an_edit_that_two_causes_share_is_marked_and_gets_no_second_reload() {
+    let diagnosis = evidence(
+        "[Service] ExecStart=/opt/etcd",
+        "LoadState=bad-setting ActiveState=inactive NeedDaemonReload=yes",
+        "listen tcp 10.0.0.3:2380: bind: address already in use",
+    );
+    let steps = diagnosis.findings.iter().filter(|it| it.is_cause()).flat_map(|it| &it.steps);
+    let reloads: Vec<_> = steps
+        .filter(|step| step.command.as_deref().is_some_and(|it| it.ends_with("daemon-reload")))
+        .map(|step| (step.title.as_str(), step.step.ends_with("needed only once.")))
+        .collect();
+    assert_eq!(reloads, [("add an empty ExecStart=", false), ("add an empty ExecStart=", true)]);
+}
+
+#[test]
 fn the_settings_of_docker_are_blamed_only_for_the_start_that_refused_them() {
     let with_error_at = |time: &str| {
         let container = "ID=0123456789ab Name=/etcd Path=etcd Args.0=--name=db-3 \

@@ -7,7 +7,7 @@ use crate::{
 };
 
 /// The command after which systemd uses changed units.
-pub(super) const RELOAD: &str = "systemctl daemon-reload";
+pub(in crate::rules::fill) const RELOAD: &str = "systemctl daemon-reload";
 
 /// The administrator's units. A file here replaces that of the same name in the folders below.
 pub(super) const OWN_UNITS: &str = "/etc/systemd/system/";

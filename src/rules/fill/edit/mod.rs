@@ -8,6 +8,8 @@ mod search;
 mod settings;
 mod syntax;
 
+pub(super) use file::RELOAD;
+
 use super::{
     StepContext,
     flags::{Change, SET_DIRECTIVE},
