@@ -164,6 +164,40 @@ fn a_released_map_puts_the_real_names_back() {
 
 #[test]
 #[ignore = "slow: tests/run runs it"]
+fn a_released_map_keeps_its_pseudonyms_and_gains_new_ones() {
+    // The new host sorts before the known ones, so a numbering from the start would collide.
+    const LINE: &str = "db-0 etcd[7]: dial tcp 10.0.0.9:2380 from 10.0.0.2 (db-2)";
+    let read = |file: &str| serde_json::from_slice::<Value>(&fs::read(file).unwrap()).unwrap();
+    for name in ["9a234a5/healthy", "3a19ae31/redacted", "e472cc2a/redacted"] {
+        let site = Site::healthy();
+        site.tool("journalctl", &format!("echo '2026-11-22T16:09:10+0000 {LINE}'"));
+        let [map, log] = ["map.json", "etcd.log"]
+            .map(|name| site.home().join(name).to_string_lossy().into_owned());
+        fs::copy(stored(&format!("{name}.map.json")), &map).unwrap();
+        let old = read(&map);
+        let run = site.collect(&["--interval", "0s", "--redact", "ips,hosts,names", "--map", &map]);
+        assert_eq!(run.code, 0, "{name}: {}", run.describe());
+
+        let new = read(&map);
+        for (table, entries) in old.as_object().unwrap() {
+            for (real, pseudonym) in entries.as_object().into_iter().flatten() {
+                assert_eq!(&new[table][real], pseudonym, "{name}: {real}");
+            }
+        }
+        let masked = site.text("journal/etcd.log");
+        for added in [&new["hosts"]["db-0"], &new["addresses"]["10.0.0.9"]] {
+            assert!(!old.to_string().contains(&added.to_string()), "{name}: {added} is taken");
+            assert!(added.as_str().is_some_and(|it| masked.contains(it)), "{name}: {masked}");
+        }
+        assert!(masked.contains("from 240.0.0.101 ") && !masked.contains("db-"), "{masked}");
+        fs::write(&log, masked).unwrap();
+        let back = site::run(&["unmask", "--map", &map, &log]);
+        assert!(back.stdout.contains(LINE), "{name}: {}", back.describe());
+    }
+}
+
+#[test]
+#[ignore = "slow: tests/run runs it"]
 fn stored_cases_with_the_same_conclusion_pass_and_show_what_changed() {
     for (case, change) in [
         ("etcd-diagnosis-slow-disk-3.5.16", "findings[version.known-bug "),

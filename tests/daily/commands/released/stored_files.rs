@@ -1,7 +1,8 @@
 //! Opens the recordings, figures, ring and knowledge table that users stored with 0.2.0.
 
-use std::fs;
+use std::{fs, path::PathBuf, process::Stdio};
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 
 use super::{path, stored};
@@ -36,9 +37,8 @@ fn a_ring_is_read_whole() {
     assert_whole_recording(&report(&[&path("e472cc2a/ring")]));
 }
 
-#[test]
-#[ignore = "slow: tests/run runs it"]
-fn collect_packs_a_ring_with_its_capture() {
+/// Returns a site with a copy of the stored ring, and the folder of that copy.
+fn site_with_ring() -> (Site, PathBuf) {
     // The site must be the member that was recorded: reports leave out another cluster's ring.
     const RECORDED_MEMBER: u64 = 0x3ebc_01ae_c68d_6d70;
     let site = Site::healthy();
@@ -49,6 +49,52 @@ fn collect_packs_a_ring_with_its_capture() {
     for file in fs::read_dir(stored("e472cc2a/ring")).unwrap().map(Result::unwrap) {
         fs::copy(file.path(), ring.join(file.file_name())).unwrap();
     }
+    (site, ring)
+}
+
+#[test]
+#[ignore = "slow: tests/run runs it"]
+fn watch_continues_an_unfinished_ring_and_packs_old_and_new_rows() {
+    let (site, ring) = site_with_ring();
+    // The stored watch ran to its end. One that an upgrade interrupts still has the time of its end.
+    let ends = format!("\"ends_ms\":{}", (jiff::Timestamp::now().as_second() + 600) * 1000);
+    let state = fs::read_to_string(ring.join("ring-state.txt")).unwrap();
+    let state = state.trim_end().replace("\"ends_ms\":null", &ends);
+    fs::write(ring.join("ring-state.txt"), format!("{state:<255}\n")).unwrap();
+
+    // The URL is never contacted, because the tools are fakes.
+    let flags = ["--watch", "--watch-dir", "ring", "--interval", "0s"];
+    let mut command = site.command("http://127.0.0.1:9", &flags);
+    let mut watch = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let old = fs::read_to_string(stored("e472cc2a/ring/ring-20261226T210400Z.recording")).unwrap();
+    let new_row = || {
+        let files = fs::read_dir(&ring).unwrap().map(|file| file.unwrap().path());
+        let texts: String = files.filter_map(|file| fs::read_to_string(file).ok()).collect();
+        texts.lines().find(|row| row.starts_with("= ") && !old.contains(row)).map(str::to_owned)
+    };
+    site::await_condition("a new row", || {
+        assert_eq!(watch.try_wait().unwrap(), None, "the watch has ended by itself");
+        new_row().is_some()
+    });
+    let new = new_row().unwrap();
+    kill_process(Pid::from_child(&watch), Signal::INT).unwrap();
+    let run = site::Run::of(&watch.wait_with_output().unwrap());
+
+    assert!(run.stderr.contains("continuing"), "{}", run.describe());
+    let packed = site.whole_text();
+    let old_rows = old.lines().filter(|row| row.starts_with(['=', '+']));
+    for part in old_rows.chain([new.as_str(), "captures/20261226T210412Z.txt"]) {
+        assert!(packed.contains(part), "the bundle lacks {part}");
+    }
+    let report = site::analyze(&site.bundle());
+    assert_eq!(at(&report, "/history/patterns/0/kind"), "pause");
+    assert_eq!(at(&report, "/coverage/unread"), &json!([]));
+}
+
+#[test]
+#[ignore = "slow: tests/run runs it"]
+fn collect_packs_a_ring_with_its_capture() {
+    let (site, ring) = site_with_ring();
     let flags = ["--interval", "0s", "--watch-dir", &ring.to_string_lossy()];
     let run = site.collect(&[&flags[..], &["--since", "2026-12-26"]].concat());
     assert!(site.whole_text().contains("etcd-triage capture at"), "{}", run.describe());
