@@ -1,10 +1,10 @@
 //! Tests the requests to the other members, by the program and by the printed script.
 
-use std::fs;
+use std::{fs, process::Command};
 
 use serde_json::Value;
 
-use crate::site::{Site, state_of};
+use crate::site::{Run, Site, URL, state_of};
 
 /// Imitates etcdctl in a healthy cluster of the members 10.0.0.1 to 10.0.0.3.
 const ETCDCTL: &str = r#"member() { echo "{\"ID\":1$1,\"name\":\"m$1\",\"peerURLs\":[\"http://10.0.0.$1:2380\"],\"clientURLs\":[\"http://10.0.0.$1:2379\"]}"; }
@@ -86,6 +86,36 @@ fn each_other_member_is_asked_for_its_version_flags_and_two_samples() {
         assert!(urls.iter().all(is_member), "{urls:?}");
         assert!(!urls.iter().any(|url| url.contains("readyz")), "{urls:?}");
     }
+}
+
+/// Runs a command in a mount namespace in which etcd's settings enable the v2 API.
+fn run_with_v2(site: &Site, collect: &Command) -> Run {
+    let script = r#"mount -n -t tmpfs none /etc/default &&
+        echo ETCD_ENABLE_V2=true >/etc/default/etcd && exec "$@""#;
+    let mut command = Command::new("/usr/bin/unshare");
+    command.args(["-rm", "sh", "-c", script, "sh"]);
+    command.arg(collect.get_program()).args(collect.get_args()).current_dir(site.home());
+    command.env_clear().envs(collect.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    Run::of(&command.output().expect("unshare is installed"))
+}
+
+#[test]
+#[ignore = "needs unshare: tests/run runs it"]
+fn a_member_with_the_v2_api_asks_whether_the_others_serve_it() {
+    let site = cluster();
+    site.answer(
+        "before",
+        r#"case "$url" in
+             *10.0.0.2:2379/v2/stats/store) echo '{"getsSuccess":7}'; exit;;
+             *10.0.0.3:2379/v2/stats/store) echo '404 page not found'; exit;;
+           esac"#,
+    );
+    let run = run_with_v2(&site, &site.command(URL, &["--interval", "0s"]));
+    assert_eq!(run.code, 0, "{}", run.describe());
+    assert_eq!(site.text("http/v2-10.0.0.2_2379.txt"), "{\"getsSuccess\":7}\n");
+    assert_eq!(site.text("http/v2-10.0.0.3_2379.txt"), "404 page not found\n");
+    let (_, diagnosis) = site.take();
+    assert_eq!(diagnosis["coverage"]["unread"], serde_json::json!([]));
 }
 
 #[test]
