@@ -77,3 +77,23 @@ fn an_ended_loss_does_not_date_a_lasting_one_unless_it_recurs() {
     assert_eq!(losses(&[560]), 1);
     assert_eq!(losses(&[480, 520, 560]), 4);
 }
+
+#[test]
+fn a_boot_is_not_told_of_a_stopped_member_that_served_after_it() {
+    let boot = "2026-03-10T01:04:50+0000 db-1 kernel: Linux version 5.14.0\n";
+    let status = "$ systemctl status etcd\n● etcd.service - etcd\n   Active: inactive (dead)\n";
+    let answers = ALL_HEALTHY.replace(
+        "healthy: successfully committed proposal: took = 2.1ms",
+        "unhealthy: dial tcp 10.0.0.1:2379: connect: connection refused",
+    );
+    let told = |log: MadeUpLog| {
+        kinds(&diagnose_files(&[
+            ("nodes/db-1/etcd.log", log.text().as_str()),
+            ("nodes/db-1/kernel.log", boot),
+            ("nodes/db-1/status.txt", status),
+            ("health.txt", answers.as_str()),
+        ]))
+    };
+    assert!(told(MadeUpLog::of(1)).contains(&StoryKind::Reboot));
+    assert_eq!(told(MadeUpLog::of(1).start(300)), []);
+}
