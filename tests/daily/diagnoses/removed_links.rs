@@ -39,13 +39,12 @@ fn a_damaged_database_ends_with_a_replacement_that_only_a_peer_has_logged() {
     let status = r#"[{"Endpoint":"https://10.0.0.2:2379","Status":{"header":{"cluster_id":193,"member_id":2949604,"revision":9,"raft_term":2},"version":"3.5.30","dbSize":20480,"leader":2949604,"raftIndex":20,"raftTerm":2}}]"#;
     let removal =
         r#""removed member","local-member-id":"1d01e4","removed-remote-peer-id":"9d01e4""#;
-    let crash = line(
-        400,
-        r#""restarting local member","cluster-id":"c1","local-member-id":"9d01e4""#,
-    ) + &line(
-        500,
-        r#""failed to open database","path":"/data/member/snap/db","error":"invalid database""#,
-    );
+    let published = r#""published local member to cluster through raft","local-member-id":"9d01e4","local-member-attributes":"{Name:m2 ClientURLs:[https://10.0.0.2:2379]}","cluster-id":"c1""#;
+    let crash = line(400, published)
+        + &line(
+            500,
+            r#""failed to open database","path":"/data/member/snap/db","error":"invalid database""#,
+        );
     for (second, expected) in [(550, State::Recovered), (450, State::Active)] {
         let bundle = collected(&[1, 2, 3], &[line(second, removal)])
             .with("etcdctl/status.json", "etcdctl endpoint status -w json", status)
