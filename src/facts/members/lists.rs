@@ -229,6 +229,11 @@ impl Facts {
         self.lists.last().is_some_and(|list| list.row_of(id).is_some())
     }
 
+    /// Whether any list has a name for this ID. A member publishes it at its first start.
+    pub fn was_listed_as_started(&self, id: u64) -> bool {
+        self.lists.iter().flat_map(|list| &list.rows).any(|row| row.id == id && row.name.is_some())
+    }
+
     /// Whether the newest list has client URLs for the member with this ID.
     pub fn lists_client_urls(&self, id: u64) -> bool {
         self.lists

@@ -107,11 +107,13 @@ impl StepContext<'_> {
     /// host. Platforms that manage etcd choose the members themselves.
     pub(super) fn left_out_of_restore(&self) -> Vec<MemberIndex> {
         let mut voters = known_voters(self.facts);
+        let all = voters.len();
         voters.retain(|at| {
             let of_member = StepContext { members: std::slice::from_ref(at), ..*self };
             self.has_command("self-managed") && of_member.holds("only-listed")
         });
-        voters
+        // Some member has printed the list, so not all can be unstarted.
+        if voters.len() < all { voters } else { Vec::new() }
     }
 
     /// The members of the cluster after a restore.

@@ -10,9 +10,20 @@ use crate::{
 pub(in crate::rules) fn are_all_awaited(facts: &Facts, members: &[MemberIndex]) -> bool {
     let is_awaited = |at: &MemberIndex| {
         let started = facts.member(*at).and_then(|member| member.started.as_ref());
-        started.is_some_and(|known| !known.value) && !facts.is_running(*at)
+        started.is_some_and(|known| !known.value) && !shows_a_start(facts, *at)
     };
     facts.listed && !members.is_empty() && members.iter().all(is_awaited)
+}
+
+/// Whether a member runs or has run. A list that calls it unstarted is then from before its start.
+fn shows_a_start(facts: &Facts, at: MemberIndex) -> bool {
+    let was_seen = |id: u64| {
+        facts.was_listed_as_started(id)
+            || facts.sightings(msg::PEER_ACTIVE).any(|(_, seen)| seen.peer_id() == Some(id))
+    };
+    facts.is_running(at)
+        || facts.answers_of(at).any(|answer| answer.is_answer())
+        || facts.member(at).and_then(|member| member.id).is_some_and(was_seen)
 }
 
 /// A member whose start is refused, and the row of the member list that was meant for it.

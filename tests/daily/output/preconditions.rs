@@ -210,3 +210,18 @@ fn a_restore_leaves_out_a_voter_that_never_started() {
     assert!(page.contains("Leave out 10.0.0.2,"), "{page}");
     assert_eq!(page.matches("10.0.0.2").count(), 1, "{page}");
 }
+
+#[test]
+fn a_voter_that_started_after_the_list_is_never_left_out() {
+    let first = "1d01e4, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n";
+    let added = "2d01e4, unstarted, , http://10.0.0.2:2380, , false\n";
+    let list = format!("{first}{added}");
+    let health = "http://10.0.0.2:2379 is healthy: successfully committed proposal: took = 2ms\n";
+    let link = "2026-03-03 10:00:00.000000 I | rafthttp: peer 2d01e4 became active\n";
+    let restore = Procedure::named("restore-backup").unwrap();
+    for (list, later) in [(list.as_str(), health), (list.as_str(), link), (added, "")] {
+        let evidence = read_files(&[("member-list.txt", list), ("later.txt", later)]);
+        let page = analyze::procedure(restore, Some(&evidence), Choice::default(), &EN).unwrap();
+        assert!(!page.contains("Leave out"), "{list}{later}{page}");
+    }
+}
