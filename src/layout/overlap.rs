@@ -67,8 +67,10 @@ pub fn repeated_records(pieces: &[Piece]) -> BTreeSet<usize> {
     for (at, output) in outputs.iter().enumerate() {
         let mut count = output.records.len();
         if !outputs.iter().skip(at + 1).any(|later| output.leading_records_in(later) == count) {
-            count = kept.iter().map(|it| output.leading_records_in(it)).max().unwrap_or(0);
-            kept.push(output);
+            // Only the previous output counts: one in between may be older, and would end the log.
+            let previous = kept.iter().rfind(|it| it.owner == output.owner);
+            count = previous.map_or(0, |it| output.leading_records_in(it));
+            kept.extend((count < output.records.len()).then_some(output));
         }
         repeated.extend(output.records.iter().take(count).map(|(index, _)| *index));
     }

@@ -70,3 +70,13 @@ fn equal_lines_of_two_hosts_both_count() {
     let slow = diagnosis.findings.iter().filter(|it| it.code == Code::DISK_SLOW_FSYNC);
     assert_eq!(slow.flat_map(|it| &it.members).count(), 2);
 }
+
+#[test]
+fn an_old_start_between_two_outputs_does_not_end_their_trouble() {
+    let election = "a1a1a1a1a1a1a1a1 is starting a new election at term 5";
+    let end = [7, 8, 9].map(|minute| logged(minute, &[election])).concat();
+    let start = logged(0, &FIRST_START);
+    let text = session(&[end.as_slice(), start.as_slice(), &end[2..]]);
+    let verdict = diagnose_file("paste.txt", text).verdict;
+    assert!(!verdict.primary.is_some_and(Code::is_healthy), "{}", verdict.headline);
+}
