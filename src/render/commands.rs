@@ -37,7 +37,11 @@ fn is_setup_line(line: &str) -> bool {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || " =/:.,_@+-".contains(c);
     let assignment =
         line.strip_prefix("export ETCDCTL_").or_else(|| line.strip_prefix("export PATH=$PATH:"));
-    assignment.is_some_and(|rest| rest.chars().all(is_plain))
+    // A path with spaces or Chinese characters is in single quotes.
+    assignment.is_some_and(|rest| {
+        let mut unquoted = rest.split('\'').step_by(2).flat_map(str::chars);
+        is_closed(rest) && unquoted.all(is_plain)
+    })
 }
 
 /// Whether all shell quotes are closed at the end of the line.
@@ -71,6 +75,14 @@ fn only_etcdctl_setup_gets_separate_lines() {
     );
     assert_eq!(lines("export PATH=$PATH:/$(reboot)\nls").len(), 1);
     assert_eq!(lines("export ETCDCTL_KEY=/a;reboot\nls").len(), 1);
+}
+
+#[test]
+fn a_quoted_path_ends_its_line_only_after_the_closing_quote() {
+    assert_eq!(lines("export ETCDCTL_KEY='/证书/etcd (old).key'\netcdctl member list").len(), 2);
+    assert_eq!(lines("export ETCDCTL_KEY='/a\nreboot'\nls").len(), 1);
+    assert_eq!(lines("export ETCDCTL_KEY='/a'\\''\nreboot'\nls").len(), 1);
+    assert_eq!(lines("export ETCDCTL_KEY='/a';reboot\nls").len(), 1);
 }
 
 #[test]
