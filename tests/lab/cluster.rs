@@ -115,7 +115,8 @@ impl Cluster {
         if self.plan.tls { "https" } else { "http" }
     }
 
-    fn name(index: usize) -> String {
+    /// Returns the name of a member and of its node.
+    pub(crate) fn name(index: usize) -> String {
         ('a'..='z').nth(index).map(|letter| format!("etcd-{letter}")).expect("few members")
     }
 

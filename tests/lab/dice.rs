@@ -1,4 +1,4 @@
-//! Seeded random numbers, so that a recording can be reproduced.
+//! Seeded random numbers, so that a trial can be reproduced.
 
 /// SplitMix64: <https://prng.di.unimi.it/splitmix64.c>.
 pub(crate) struct Dice(u64);

@@ -1,13 +1,14 @@
 //! Disk images: an ext4 in a file, which a node mounts through a loop device.
 
 use std::{
+    env,
     fs::{self, File},
     io::Write,
     path::{Path, PathBuf},
     sync::atomic::{AtomicU32, Ordering},
 };
 
-use crate::{plan::Disk, program::must, record};
+use crate::{plan::Disk, program::must};
 
 /// The memory that backs a frail disk. WAL files are preallocated and use almost none, so this
 /// lasts a while.
@@ -28,15 +29,15 @@ pub(crate) struct Ballast(File);
 
 impl Image {
     /// Creates an empty, sparse ext4 image. It is kept in memory, so that other writes on this
-    /// machine do not look like an etcd problem. Recordings must show real fsync times, so their
-    /// healthy disks are in the build folder.
+    /// machine do not look like an etcd problem. With `ETCD_TRIAGE_REAL_DISKS`, healthy disks are in
+    /// the build folder, and show real fsync times.
     pub(crate) fn new(mib: u64, disk: Disk) -> Self {
         static NUMBER: AtomicU32 = AtomicU32::new(0);
         let name =
             format!("disk-{}-{}.img", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed));
         let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
         let (path, beside) = match disk {
-            Disk::Sound if record::is_recording_or_trial() => (path, None),
+            Disk::Sound if env::var_os("ETCD_TRIAGE_REAL_DISKS").is_some() => (path, None),
             Disk::Sound => in_memory(&path, mib + OVERHEAD_MIB),
             Disk::Frail => in_memory(&path, FRAIL_MIB),
         };

@@ -3,9 +3,6 @@
 //!
 //! Needs root, namespaces, loop devices, and what `tests/run` installs. All traffic stays within
 //! namespaces; nothing is left over, however a test ends.
-//!
-//! Fixtures are recorded with `ETCD_TRIAGE_RECORD=NAME,…|all` (and `ETCD_TRIAGE_SEED=N`,
-//! `ETCD_TRIAGE_INTO=FOLDER`): `cargo test --test lab -- --ignored scenarios_are_recorded`.
 
 #![expect(
     clippy::disallowed_methods,
@@ -33,24 +30,18 @@ mod program;
 mod record;
 #[path = "../support/recorded.rs"]
 mod recorded;
-mod repeatability;
 mod request;
-mod scenarios;
 mod script;
 mod ssh;
-mod stage;
-mod story;
 mod survival;
 mod task;
 mod tls;
-mod trial;
 mod trials;
 mod unit;
 #[path = "../support/violations.rs"]
 mod violations;
 
 use std::{
-    fs,
     path::PathBuf,
     time::{Duration, Instant},
 };
@@ -65,8 +56,6 @@ use faults::{
 };
 use node::Node;
 use plan::{Plan, Settings};
-use scenarios::Recording;
-use tempfile::TempDir;
 
 const ONE: Plan = Plan { members: 1, ..Plan::of("3.5.1") };
 
@@ -239,39 +228,6 @@ fn an_expired_certificate_is_refused_by_the_others() {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn a_recording_holds_each_node_and_its_provenance() {
-    let fixtures = TempDir::new().expect("a folder for the fixture can be made");
-    let recording = Recording { plan: Plan::of("3.5.1"), ..record::named("lab-paused-3.5.16")[0] };
-    let folder = record::record(&recording, 7, record::collect, fixtures.path());
-    let files = recorded::files_of(&folder);
-    for name in ["etcd-a", "etcd-b", "etcd-c"] {
-        let path = format!("nodes/{name}/journal/etcd.log");
-        let (_, text) = files
-            .iter()
-            .find(|(is, _)| is.ends_with(&path))
-            .unwrap_or_else(|| panic!("{path} is missing"));
-        has_all(
-            &String::from_utf8_lossy(text),
-            &[&format!("{name} systemd[1]: Started etcd.service")],
-        );
-    }
-    let provenance =
-        fs::read_to_string(folder.join("provenance.md")).expect("the provenance is there");
-    has_all(
-        &provenance,
-        &[
-            "# lab-paused-3.5.1\n",
-            "was stopped with SIGSTOP, and woken",
-            "the evidence of etcd-c was gathered",
-            "Seed: 7",
-        ],
-    );
-    let here = env!("CARGO_MANIFEST_DIR");
-    assert!(!provenance.contains(here), "a path of this machine is in:\n{provenance}");
-}
-
-#[test]
-#[ignore = "needs root; tests/run runs it"]
 fn a_node_shows_nothing_of_this_machine_and_leaves_nothing_behind() {
     let cluster = Cluster::start(ONE, &mut Dice::new(6));
     let node = &cluster.members[0].node;
@@ -321,21 +277,4 @@ fn a_command_that_hangs_in_a_node_is_ended_with_all_that_it_started() {
     assert_eq!(output.status.code(), Some(124));
     assert_eq!(output.stdout, b"begun\n");
     assert_eq!(processes(node.client()).matches("sleep").count(), 0);
-}
-
-#[test]
-fn no_two_scenarios_have_one_name() {
-    let mut names: Vec<String> = scenarios::all().iter().map(Recording::name).collect();
-    names.sort_unstable();
-    names.dedup();
-    assert_eq!(names.len(), record::named("all").len(), "two scenarios have one name");
-}
-
-#[test]
-#[ignore = "needs ETCD_TRIAGE_RECORD, which names the scenarios; this writes fixtures"]
-fn scenarios_are_recorded() {
-    let wish = record::requested_recordings();
-    for recording in wish.recordings {
-        record::record(&recording, wish.seed, record::collect, &wish.into);
-    }
 }

@@ -1,5 +1,5 @@
-//! Fault injection. Each function returns a sentence that describes what it did, for the provenance
-//! file.
+//! Fault injection. Each function returns a sentence that describes what it did, for the events of
+//! a trial.
 
 pub(crate) mod client;
 pub(crate) mod clock;

@@ -1,10 +1,11 @@
 //! A person's desk: a terminal on each host, and the bundles that were collected from it.
 
-use std::{collections::BTreeMap, fs, path::Path, time::Duration};
+use std::{collections::BTreeMap, fs, path::Path, slice, time::Duration};
 
 use super::{
     collector::Collector,
     probe::now_ms,
+    report::Report,
     shell::{Editor, Outcome, Shell},
     site::Site,
     transcript::{Transcript, plain},
@@ -18,6 +19,8 @@ const PASTE_LIMIT: Duration = Duration::from_secs(240);
 struct Bundle {
     path: String,
     copy: String,
+    /// The output of the command that made it.
+    printed: String,
 }
 
 /// Terminals that stay open, and the evidence so far.
@@ -165,9 +168,18 @@ impl<'a> Desk<'a> {
             let path = format!("/root/{copy}");
             self.site.write(self.home, &path, text.as_bytes());
             fs::write(self.transcript.folder.join(&copy), text).expect("an output can be kept");
-            self.outputs.push(Bundle { path, copy });
+            self.outputs.push(Bundle { path, copy, printed: outcome.printed });
         }
         self.collection(command, from_ms, now_ms())
+    }
+
+    /// Returns the bundles whose diagnosis on this machine has an ID that `collect` did not print.
+    pub(super) fn bundles_that_differ_on_site(&self) -> Vec<String> {
+        let differs = |bundle: &&Bundle| {
+            let report = Report::of(&self.transcript.folder, slice::from_ref(&bundle.copy));
+            !report.json["id"].as_str().is_some_and(|id| bundle.printed.contains(id))
+        };
+        self.bundles.values().filter(differs).map(|bundle| bundle.copy.clone()).collect()
     }
 
     fn evidence(&self) -> impl Iterator<Item = &Bundle> {
@@ -194,7 +206,7 @@ impl<'a> Desk<'a> {
         let copy = (1..).map(name).find(|name| !self.transcript.folder.join(name).exists())?;
         let kept = fs::write(self.transcript.folder.join(&copy), self.site.read(host, &path));
         kept.expect("a bundle can be kept");
-        Some(Bundle { path, copy })
+        Some(Bundle { path, copy, printed })
     }
 
     /// Returns the paths of the bundles on the home host, as arguments.

@@ -111,6 +111,18 @@ fn a_backup_is_restored_in_a_container_as_its_report_says() {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
+fn collecting_on_every_node_diagnoses_a_lost_quorum() {
+    round("quorum-lost/bare/3.5.1").run(Playing::All);
+}
+
+#[test]
+#[ignore = "needs root; tests/run runs it"]
+fn collecting_on_every_node_diagnoses_a_partitioned_member() {
+    round("partition-follower/bare/3.4.23").run(Playing::All);
+}
+
+#[test]
+#[ignore = "needs root; tests/run runs it"]
 fn the_timeline_has_a_moved_leader_and_a_killed_member() {
     round("two-events").run(Playing::All);
 }

@@ -1,6 +1,7 @@
 //! How the lab itself stops, starts and configures etcd on each platform, in order to inject faults.
 
 use super::site::Site;
+use crate::cluster::Cluster;
 
 /// The manifest of etcd on a node of kubeadm.
 pub(super) const MANIFEST: &str = "/etc/kubernetes/manifests/etcd.yaml";
@@ -37,7 +38,11 @@ impl Platform {
 
     /// Returns the name of a host.
     pub(super) fn host_name(self, host: usize) -> String {
-        format!("{}{}", if self == Self::Kubeadm { "cp" } else { "db-" }, host + 1)
+        match self {
+            Self::Bare => Cluster::name(host),
+            Self::Kubeadm => format!("cp{}", host + 1),
+            Self::Systemd | Self::Containers => format!("db-{}", host + 1),
+        }
     }
 
     /// Returns the paths of a client's CA, certificate and key on a host with TLS.

@@ -54,7 +54,7 @@ fn reason_of(panic: &(dyn Any + Send)) -> String {
 }
 
 /// Plays a trial into an empty folder. A trial that the lab cannot play does not stop the others.
-fn play(trial: &Trial, folder: &Path) {
+pub(super) fn play(trial: &Trial, folder: &Path) {
     let _ = fs::remove_dir_all(folder);
     fs::create_dir_all(folder).expect("a folder for the trial can be made");
     let transcript = Transcript::begin(folder);

@@ -19,7 +19,7 @@ const FILE: &str = "truth.json";
 pub(super) struct Truth {
     pub(super) members: Vec<Member>,
     pub(super) events: Vec<Event>,
-    /// Present in a trial of the whole lot.
+    /// Present in a trial of the whole lot, and in any other whose fault is over.
     pub(super) draw: Option<Draw>,
     /// Present if the lab knows all that ever happened to the cluster.
     pub(super) plot: Option<Plot>,
@@ -238,6 +238,10 @@ pub(super) struct Collection {
     /// Whether root repeated the collection of a user, as its output asked.
     #[serde(default)]
     pub(super) is_repeated_as_root: bool,
+    /// The bundles whose analysis gave another diagnosis than `collect` had printed. Trials on bare
+    /// processes look for them while they are played, since a later build may differ.
+    #[serde(default)]
+    pub(super) differs_on_site: Vec<String>,
 }
 
 /// The operator's work, and the state of the cluster around it.

@@ -39,6 +39,10 @@ pub(super) fn false_statement(seen: &Seen<'_>, report: &Report) -> Option<String
         .or_else(|| seen.wrongly_down(report))
         .or_else(|| happened::wrong_event(seen, report))
         .or_else(|| violations(&report.json, &report.text).into_iter().next())
+        .or_else(|| {
+            let bundle = seen.collection.differs_on_site.first()?;
+            Some(format!("the diagnosis of {bundle} is not the one that the site saw"))
+        })
 }
 
 impl Seen<'_> {

@@ -36,6 +36,13 @@ fn another_code_or_member_or_a_missing_detail_is_not_named() {
 }
 
 #[test]
+fn another_diagnosis_on_site_is_a_false_statement() {
+    assert_fails(Case::cured(), &["false statement"], |case| {
+        case.truth.questions[0].collections[0].differs_on_site.push("db-1-1.tar.gz".to_owned());
+    });
+}
+
+#[test]
 fn the_file_and_the_reason_must_be_in_the_finding_about_the_victim() {
     let failures = |fields: serde_json::Value| {
         let mut case = Case::cured();

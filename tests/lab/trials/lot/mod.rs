@@ -9,7 +9,8 @@ use super::{
     kind::{self, KNOWN, Kind},
     platform::Platform,
     scenarios::{
-        self, Asked, Scenario, TICKETS, bare,
+        self, Asked, Scenario, TICKETS,
+        bare::{self, Collecting},
         drawn::{self, case::Case},
         recurring,
         tickets::patroni,
@@ -82,7 +83,7 @@ impl<'a> Pattern<'a> {
                 pattern.platform = Some(platform);
             } else if let Ok(members) = word.parse() {
                 pattern.members = Some(members);
-            } else if word.starts_with("3.") {
+            } else if word.starts_with("3.") || word.starts_with("2.") {
                 pattern.version = Some(word);
             } else if PLATFORMS.iter().any(is_host) || [ALL_HOSTS, EACH_HOST].contains(&word) {
                 pattern.host = Some(word);
@@ -137,6 +138,39 @@ impl<'a> Pattern<'a> {
         let (pause, restart) = (patroni::pause_of_the_majority, patroni::restart_of_each_member);
         trials.extend(self.bare((TICKETS, "patroni-pause"), patroni::PLAN, Box::new(pause)));
         trials.extend(self.bare((TICKETS, "patroni-restart"), patroni::PLAN, Box::new(restart)));
+        trials
+    }
+
+    /// Returns the trials that play one scenario on bare processes, without a past. The platform
+    /// selects them all, and `all` selects none.
+    fn trials_of_bare(&self, scenario: &'static bare::Scenario, seed: u64) -> Vec<Trial> {
+        let is_named = self.names == [scenario.name];
+        let fits = match self.platform {
+            Some(platform) => platform == Platform::Bare && (is_named || self.names.is_empty()),
+            None => is_named,
+        };
+        let listed: Vec<&str> = scenario.plans.iter().map(|plan| plan.version).collect();
+        let plans = self.versions(&listed).into_iter().map(|version| scenario.plan_for(version));
+        let mut trials = Vec::new();
+        for plan in plans.filter(|plan| fits && self.members.is_none_or(|it| it == plan.members)) {
+            for asked in self.hosts(Asked::All, Platform::Bare, plan.members) {
+                let case = bare::Case {
+                    name: scenario.name.to_owned(),
+                    plan,
+                    past: None,
+                    scenarios: vec![scenario],
+                    collecting: match asked[..] {
+                        [host] => Collecting::On(host),
+                        _ => Collecting::Everywhere,
+                    },
+                    seed,
+                };
+                let name =
+                    trial_name(&case.name, Platform::Bare, plan.members, plan.version, &asked);
+                let play = move |transcript: &Transcript| bare::play(&case, transcript);
+                trials.push(Trial::new(name, Box::new(play)));
+            }
+        }
         trials
     }
 
@@ -290,11 +324,13 @@ pub(super) fn select(selection: &str, seed: u64) -> Vec<Trial> {
     for text in selection.split(',').map(str::trim) {
         let pattern = Pattern::of(text);
         let mut found: Vec<Trial> = scenarios::all().flat_map(|it| pattern.trials_of(it)).collect();
+        found.extend(bare::all().flat_map(|it| pattern.trials_of_bare(it, seed)));
         found.extend(pattern.bare_trials(seed));
         found.extend(pattern.timeline_trials(seed));
         found.extend(pattern.round_trials(seed));
         found.extend(pattern.kind_trials());
-        let known: Vec<&str> = scenarios::all().map(|scenario| scenario.name).collect();
+        let known = scenarios::all().map(|scenario| scenario.name);
+        let known: Vec<&str> = known.chain(bare::all().map(|scenario| scenario.name)).collect();
         assert!(
             !found.is_empty(),
             "{text} selects no trial; the kinds are in {}, and the scenarios are {}",
@@ -328,7 +364,10 @@ fn a_selection_narrows_by_each_of_its_words_and_a_name_selects_its_trial() {
     assert_eq!((names("timeline").len(), names("timeline/systemd").len()), (30, 4));
     assert_eq!(names("unit-masked"), ["unit-masked/systemd/3/3.5.30/db-3"]);
     assert_eq!(names("unit-masked/1/3.4"), ["unit-masked/systemd/1/3.4.23/db-1"]);
-    for name in names("all,one-host,watch,tickets,timeline") {
+    assert_eq!(names("disk-full/3.6.17"), ["disk-full/bare/3/3.6.17/all-hosts"]);
+    assert_eq!(names("quota/bare/3.5/etcd-b"), ["quota/bare/3/3.5.16/etcd-b"]);
+    assert_eq!(names("quorum-lost/2.3/each-host").len(), 3);
+    for name in names("all,bare,one-host,watch,tickets,timeline") {
         assert_eq!(names(&name), std::slice::from_ref(&name));
     }
 }

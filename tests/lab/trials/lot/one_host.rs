@@ -3,11 +3,11 @@
 
 use crate::{
     dice::Dice,
-    faults::disk::throttle,
     plan::Plan,
-    scenarios::{Scenario, all, under_load_of_others},
-    stage::Stage,
-    trials::scenarios::past::{CURABLE, Past},
+    trials::scenarios::bare::{
+        Case, Collecting, named,
+        past::{CURABLE, Past},
+    },
 };
 
 /// The number of clusters with faults, and without.
@@ -46,42 +46,7 @@ const WITH_TLS: &str = "cpu-quota disk-read-only five-members idle load member-c
     slow-commit slow-disk-follower slow-disk-leader slow-fsync wrong-flag";
 
 /// Slow disks on a member with a given role. Each is played twice.
-const SLOW_DISKS: &[Scenario] = &[
-    Scenario {
-        fault: "slow-disk-leader",
-        about: "the leader's disk takes 10 writes a second, under load.",
-        plans: &[Plan::of("3.5.16")],
-        steps: |stage| slow_disk(stage, stage.cluster.leader()),
-    },
-    Scenario {
-        fault: "slow-disk-follower",
-        about: "a follower's disk takes 10 writes a second, under load.",
-        plans: &[Plan::of("3.5.16")],
-        steps: |stage| slow_disk(stage, stage.others(stage.cluster.leader())[0]),
-    },
-];
-
-fn slow_disk(stage: &mut Stage, member_index: usize) {
-    stage.keep(throttle(&stage.cluster, member_index, 10));
-    under_load_of_others(stage, member_index);
-}
-
-/// One cluster of the trial.
-pub(in crate::trials) struct Case {
-    pub(in crate::trials) name: String,
-    pub(in crate::trials) plan: Plan,
-    pub(in crate::trials) past: Option<Past>,
-    /// Played one after the other, on different members.
-    pub(in crate::trials) scenarios: Vec<&'static Scenario>,
-    pub(in crate::trials) is_sound: bool,
-    /// Decides the victims and the host that collects.
-    pub(in crate::trials) seed: u64,
-}
-
-fn scenario(fault: &str) -> &'static Scenario {
-    let mut known = all().into_iter().map(|recording| recording.scenario).chain(SLOW_DISKS);
-    known.find(|scenario| scenario.fault == fault).unwrap_or_else(|| panic!("no scenario {fault}"))
-}
+const SLOW_DISKS: [&str; 2] = ["slow-disk-leader", "slow-disk-follower"];
 
 /// Draws `count` of the words. None comes again before all have come.
 fn deal(words: &'static str, count: usize, dice: &mut Dice) -> Vec<&'static str> {
@@ -100,7 +65,7 @@ pub(in crate::trials) fn draw(seed: u64) -> Vec<Case> {
     let dice = &mut Dice::new(seed);
     let alone = |fault| (vec![fault], None);
     let mut drawn: Vec<(Vec<&str>, Option<usize>)> =
-        SLOW_DISKS.iter().flat_map(|slow| [alone(slow.fault), alone(slow.fault)]).collect();
+        SLOW_DISKS.into_iter().flat_map(|slow| [alone(slow), alone(slow)]).collect();
     for second in deal(SECOND, PAIRS, dice) {
         let (first, members) = FIRST[dice.index(FIRST.len())];
         drawn.push((vec![first, second], Some(members)));
@@ -108,7 +73,7 @@ pub(in crate::trials) fn draw(seed: u64) -> Vec<Case> {
     drawn.extend(deal(SINGLE, FAULTS - drawn.len(), dice).into_iter().map(alone));
     drawn.extend(deal(HEALTHY, SOUND, dice).into_iter().map(alone));
     let case = |(number, (faults, members)): (usize, (Vec<&str>, Option<usize>))| {
-        let scenarios: Vec<_> = faults.iter().map(|fault| scenario(fault)).collect();
+        let scenarios: Vec<_> = faults.iter().map(|fault| named(fault)).collect();
         let usual = *scenarios[0].plans.last().expect("a scenario has a plan");
         let versions = VERSIONS[number % VERSIONS.len()];
         let allows_tls = |fault: &&str| WITH_TLS.split_whitespace().any(|name| name == *fault);
@@ -119,7 +84,7 @@ pub(in crate::trials) fn draw(seed: u64) -> Vec<Case> {
             ..usual
         };
         let name = format!("{:02}-{}", number + 1, faults.join("+"));
-        Case { name, plan, past: None, scenarios, is_sound: number >= FAULTS, seed: dice.roll() }
+        Case { name, plan, past: None, scenarios, collecting: Collecting::ByLot, seed: dice.roll() }
     };
     let mut cases: Vec<Case> = drawn.into_iter().enumerate().map(case).collect();
     give_pasts(&mut cases, dice);
@@ -135,8 +100,8 @@ fn give_pasts(cases: &mut [Case], dice: &mut Dice) {
         let (past, is_sound) = (pasts.swap_remove(dice.index(pasts.len())), number < SOUND / 3);
         let mut fitting: Vec<&mut Case> = cases
             .iter_mut()
-            .filter(|case| case.past.is_none() && case.is_sound == is_sound)
-            .filter(|case| case.scenarios.iter().all(|it| past.can_precede(it.fault, case.plan)))
+            .filter(|case| case.past.is_none() && case.is_sound() == is_sound)
+            .filter(|case| case.scenarios.iter().all(|it| past.can_precede(it, case.plan)))
             .collect();
         let case = fitting.swap_remove(dice.index(fitting.len()));
         case.name = format!("{}-after-{}", case.name, past.name());
@@ -149,7 +114,7 @@ fn each_seed_draws_sixty_trials_a_third_with_a_past_and_a_fifth_without_a_fault(
     for seed in 0..200 {
         let cases = draw(seed);
         let pasts: Vec<Past> = cases.iter().filter_map(|case| case.past).collect();
-        let sound = cases.iter().filter(|case| case.is_sound).count();
+        let sound = cases.iter().filter(|case| case.is_sound()).count();
         assert_eq!((cases.len(), pasts.len(), sound), (60, 20, 12));
         let mut kinds = CURABLE.split_whitespace().map(Past::Cured).chain(MAINTENANCE);
         assert!(kinds.all(|kind| pasts.contains(&kind)));

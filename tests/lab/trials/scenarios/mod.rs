@@ -5,7 +5,6 @@ mod certificates;
 mod collecting;
 pub(super) mod drawn;
 mod misplaced;
-pub(super) mod past;
 mod pods;
 mod procedures;
 mod quota;

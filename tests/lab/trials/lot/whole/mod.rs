@@ -54,12 +54,12 @@ fn real_cases(known: &[Kind], new: &[Kind], dice: &mut Dice) -> Vec<Case> {
     cases
 }
 
-fn bare_cases(dice: &mut Dice) -> Vec<one_host::Case> {
+fn bare_cases(dice: &mut Dice) -> Vec<bare::Case> {
     let mut left = shuffled(one_host::draw(dice.roll()), dice);
     let mut cases = Vec::new();
     for (faults, has_past, count) in BARE {
-        let fits = |case: &one_host::Case| {
-            let own_faults = if case.is_sound { 0 } else { case.scenarios.len() };
+        let fits = |case: &bare::Case| {
+            let own_faults = if case.is_sound() { 0 } else { case.scenarios.len() };
             own_faults == faults && has_past.is_none_or(|it| it == case.past.is_some())
         };
         for _ in 0..count {
@@ -92,13 +92,13 @@ fn on_real_hosts(case: Case) -> Trial {
     }
 }
 
-fn on_bare_processes(case: one_host::Case) -> Trial {
-    let names: Vec<&str> = case.scenarios.iter().map(|scenario| scenario.fault).collect();
+fn on_bare_processes(case: bare::Case) -> Trial {
+    let names: Vec<&str> = case.scenarios.iter().map(|scenario| scenario.name).collect();
     let names = names.join(" + ");
-    let mut parts = vec![if case.is_sound { format!("no fault ({names})") } else { names }];
+    let mut parts = vec![if case.is_sound() { format!("no fault ({names})") } else { names }];
     parts.extend(case.plan.tls.then(|| "tls".to_owned()));
     parts.extend(case.past.map(|past| format!("after {}", past.name())));
-    let draw = Draw { summary: parts.join("; "), is_lasting: !case.is_sound, ..Draw::default() };
+    let draw = Draw { summary: parts.join("; "), is_lasting: !case.is_sound(), ..Draw::default() };
     Trial {
         name: format!("{}/{}/{}", Platform::Bare.name(), case.plan.members, case.plan.version),
         has_past: case.past.is_some(),

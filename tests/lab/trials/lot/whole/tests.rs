@@ -70,7 +70,7 @@ fn each_seed_draws_the_planned_shares_and_every_choice() {
     }
     for seed in 0..SEEDS {
         let cases = bare_cases(&mut Dice::new(seed));
-        assert_eq!((cases.len(), cases.iter().filter(|it| it.is_sound).count()), (14, 3));
+        assert_eq!((cases.len(), cases.iter().filter(|it| it.is_sound()).count()), (14, 3));
     }
 }
 

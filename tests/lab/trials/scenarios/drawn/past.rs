@@ -7,7 +7,7 @@ use super::script;
 use crate::{
     cluster::programs,
     program::describe_output,
-    trials::{platform::Platform, scenarios::past::UPGRADES, scene::Scene},
+    trials::{platform::Platform, scenarios::bare::past::UPGRADES, scene::Scene},
 };
 
 const FILE: &str = "pasts.sh";

@@ -1,7 +1,9 @@
 //! Scenarios with lost, damaged or outdated snapshots, databases and data directories.
 
-use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
-use crate::{faults::damage, plan::Plan, stage::Stage};
+use super::{
+    Fault, JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4, stage::Stage,
+};
+use crate::{faults::damage, plan::Plan};
 
 /// Settings for frequent snapshots and few retained files.
 const OFTEN: &[(&str, &str)] =
@@ -15,62 +17,72 @@ const fn purging(plan: Plan) -> Plan {
 
 pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
-        fault: "snap-deleted",
+        name: "snap-deleted",
         about: "one member lost its .snap files; its write-ahead log begins after them, and it does not start any more.",
+        fault: Some(Fault::of("snap.missing")),
         plans: &[purging(TEXT_3_3), purging(JSON_3_5_16)],
         steps: snapshots_deleted,
     },
     Scenario {
-        fault: "snap-emptied",
+        name: "snap-emptied",
         about: "one member's .snap files are empty, and it does not start any more.",
+        fault: Some(Fault::of("snap.corrupt")),
         plans: &[purging(TEXT_3_4), purging(JSON_3_5_30)],
         steps: snapshots_emptied,
     },
     Scenario {
-        fault: "snap-corrupt",
+        name: "snap-corrupt",
         about: "one member's .snap files are damaged, and it does not start any more.",
+        fault: Some(Fault::of("snap.corrupt")),
         plans: &[purging(TEXT_3_3), purging(JSON_3_5_1)],
         steps: snapshots_damaged,
     },
     Scenario {
-        fault: "db-missing",
+        name: "db-missing",
         about: "one member lost its database, as by a backup without it, and does not start any more.",
+        fault: Some(Fault::of("snap.missing")),
         plans: &[TEXT_3_3.with(OFTEN), JSON_3_5_30.with(OFTEN)],
         steps: database_deleted,
     },
     Scenario {
-        fault: "db-cut",
+        name: "db-cut",
         about: "one member's database was cut off, and it does not start any more.",
+        fault: Some(Fault::of("db.corrupt")),
         plans: &[TEXT_3_4, JSON_3_5_16],
         steps: database_cut,
     },
     Scenario {
-        fault: "db-zeroed",
+        name: "db-zeroed",
         about: "pages of one member's database are zero.",
+        fault: Some(Fault::of("db.corrupt")),
         plans: &[TEXT_3_3, JSON_3_5_1],
         steps: database_zeroed,
     },
     Scenario {
-        fault: "data-wiped",
+        name: "data-wiped",
         about: "one member lost its data and was started as it was, under its old id.",
+        fault: Some(Fault::of("data.lost member.mismatch")),
         plans: &[TEXT_3_4, JSON_3_5_30],
         steps: wiped,
     },
     Scenario {
-        fault: "data-older",
+        name: "data-older",
         about: "one member was started with an older copy of its data.",
+        fault: Some(Fault::of("data.lost")),
         plans: &[TEXT_3_3, JSON_3_5_16],
         steps: older,
     },
     Scenario {
-        fault: "data-changed",
+        name: "data-changed",
         about: "a value in one member's database is another one than in the others'; nothing tells but the hashes.",
+        fault: Some(Fault::of("data.inconsistent")),
         plans: &[TEXT_3_4, JSON_3_5_1],
         steps: changed,
     },
     Scenario {
-        fault: "data-changed-alarm",
+        name: "data-changed-alarm",
         about: "a value in one member's database is another one than in the others'; the members compare, and raised an alarm.",
+        fault: Some(Fault::of("data.inconsistent")),
         plans: &[TEXT_3_3.with(CHECKED), JSON_3_5_30.with(CHECKED)],
         steps: changed_and_checked,
     },
@@ -97,7 +109,7 @@ fn damaged(stage: &mut Stage, member_index: usize, damage: impl FnOnce(&mut Stag
 }
 
 fn snapshots_deleted(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     purge_first_logs(stage, member_index);
     damaged(stage, member_index, |stage| {
         stage.note(damage::delete_snapshots(&stage.cluster, member_index))
@@ -105,7 +117,7 @@ fn snapshots_deleted(stage: &mut Stage) {
 }
 
 fn snapshots_emptied(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     purge_first_logs(stage, member_index);
     damaged(stage, member_index, |stage| {
         stage.note(damage::damage_snapshots(&stage.cluster, member_index, true))
@@ -113,7 +125,7 @@ fn snapshots_emptied(stage: &mut Stage) {
 }
 
 fn snapshots_damaged(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     purge_first_logs(stage, member_index);
     damaged(stage, member_index, |stage| {
         stage.note(damage::damage_snapshots(&stage.cluster, member_index, false))
@@ -121,7 +133,7 @@ fn snapshots_damaged(stage: &mut Stage) {
 }
 
 fn database_deleted(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.write_values(member_index, 16, 130, "");
     damaged(stage, member_index, |stage| {
         stage.note(damage::delete_database(&stage.cluster, member_index))
@@ -129,7 +141,7 @@ fn database_deleted(stage: &mut Stage) {
 }
 
 fn database_cut(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.write_values(member_index, 64, 120, "");
     damaged(stage, member_index, |stage| {
         stage.note(damage::cut_database(&stage.cluster, member_index))
@@ -137,7 +149,7 @@ fn database_cut(stage: &mut Stage) {
 }
 
 fn database_zeroed(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.write_values(member_index, 64, 60, "");
     damaged(stage, member_index, |stage| {
         stage.note(damage::zero_pages(&stage.cluster, member_index, 0, 40))
@@ -145,7 +157,7 @@ fn database_zeroed(stage: &mut Stage) {
 }
 
 fn wiped(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.write_values(member_index, 16, 60, "");
     damaged(stage, member_index, |stage| {
         stage.note(damage::wipe(&stage.cluster, member_index));
@@ -154,7 +166,7 @@ fn wiped(stage: &mut Stage) {
 }
 
 fn older(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.write_values(member_index, 16, 30, "");
     stage.stop(member_index);
     stage.note(damage::keep_copy(&stage.cluster, member_index));
@@ -168,7 +180,7 @@ fn older(stage: &mut Stage) {
 
 /// Writes a value to the cluster, and then changes it in one member's database file.
 fn change_one(stage: &mut Stage) -> usize {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     let output = stage.cluster.etcdctl(member_index, &["put", "price", "one-hundred-and-eleven"]);
     assert!(output.status.success(), "a healthy cluster takes a value");
     stage.write_values(member_index, 16, 20, "");

@@ -1,4 +1,4 @@
-//! A timeline of the actions in a lab, for the provenance of a recording.
+//! The actions of the lab on bare processes, for a trial's events and its provenance.
 
 use std::{
     fmt::Write as _,
@@ -7,50 +7,45 @@ use std::{
 
 use crate::{cluster::Cluster, journal::now_us, plan::Settings};
 
-/// Describes the emulation, which is the same for all recordings.
+/// Describes the emulation, which is the same for all clusters of bare processes.
 const EMULATED: &str = "namespaces stand for hosts; each has a root, a disk (a loop device) and a network of its own, and all share one kernel, \
     processor and clock. systemd does not run: its lines about the unit are written by the lab, in its wording, at the moments when they were due. \
     The journals were written by `systemd-journal-remote` from etcd's output with the times of its arrival. What etcd 3.3 and 3.4 would \
     hand to journald in parts (priority, package, message) was taken apart by the lab";
 
 /// The timeline of one lab.
-pub(crate) struct Story {
+pub(super) struct Story {
     began: Instant,
     lines: Vec<(Duration, String)>,
 }
 
 impl Story {
     /// Begins now.
-    pub(crate) fn begin() -> Self {
+    pub(super) fn begin() -> Self {
         Self { began: Instant::now(), lines: Vec::new() }
     }
 
     /// Notes an action that has just happened or ended.
-    pub(crate) fn note(&mut self, line: impl Into<String>) {
+    pub(super) fn note(&mut self, line: impl Into<String>) {
         self.lines.push((self.began.elapsed(), line.into()));
     }
 
     /// Whether any action involved the node with this name.
-    pub(crate) fn involves(&self, node: &str) -> bool {
-        self.involves_from(0, node)
+    pub(super) fn involves(&self, node: &str) -> bool {
+        self.lines
+            .iter()
+            .any(|(_, line)| line.contains(node) || line.contains("all members were re"))
     }
 
     /// Returns each action, with its time in milliseconds since 1970.
-    pub(crate) fn timeline(&self) -> Vec<(u64, String)> {
+    pub(super) fn timeline(&self) -> Vec<(u64, String)> {
         let began = Duration::from_micros(now_us()).saturating_sub(self.began.elapsed());
         let at_ms = |at: Duration| u64::try_from((began + at).as_millis()).expect("the time fits");
         self.lines.iter().map(|(at, line)| (at_ms(*at), line.clone())).collect()
     }
 
-    /// Whether an action from this line of the timeline on involved the node.
-    pub(crate) fn involves_from(&self, first_line: usize, node: &str) -> bool {
-        self.lines[first_line..]
-            .iter()
-            .any(|(_, line)| line.contains(node) || line.contains("all members were re"))
-    }
-
-    /// The text of a fixture's `provenance.md`.
-    pub(crate) fn provenance(
+    /// The text of a trial's `provenance.md`.
+    pub(super) fn provenance(
         &self,
         name: &str,
         about: &str,
@@ -69,12 +64,9 @@ impl Story {
             .collect();
         let mut out = format!("# {name}\n\n- What: {about}\n");
         let mut line = |text: String| writeln!(out, "- {text}").expect("a string takes all");
-        line(
-            "Evidence: what `etcd-triage collect` gathered on each node, a top folder a node."
-                .to_owned(),
-        );
+        line("Evidence: the bundles of `etcd-triage collect`.".to_owned());
         line(format!("Versions: etcd {}, settings {settings_source}.", plan.version));
-        line(format!("Nodes: {}; made for this recording.", nodes.join(", ")));
+        line(format!("Nodes: {}; made for this trial.", nodes.join(", ")));
         line(format!("Emulated: {EMULATED}."));
         line(format!(
             "Seed: {seed}. It decides who is the victim, how large the load is, and how long pauses are."

@@ -1,43 +1,50 @@
 //! Write-ahead logs that are not there, or damaged.
 
-use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_2_3, TEXT_3_3, TEXT_3_4};
+use super::{
+    Fault, JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_2_3, TEXT_3_3, TEXT_3_4,
+    stage::Stage,
+};
 use crate::{
     faults::{
         damage,
         wal::{WalFiles, move_away, put_back},
     },
     plan::Plan,
-    stage::Stage,
 };
 
 pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
-        fault: "wal-not-found",
+        name: "wal-not-found",
         about: "one member was started without its oldest write-ahead log file, ended, and was started again once the file was back.",
+        fault: Some(Fault::of("wal.missing").over()),
         plans: &[TEXT_2_3.disk_mib(1024), TEXT_3_3.disk_mib(1024), JSON_3_5_1.disk_mib(1024)],
         steps: not_found_once,
     },
     Scenario {
-        fault: "wal-hole",
+        name: "wal-hole",
         about: "one member lost a file in the middle of its write-ahead log, and does not start any more.",
+        fault: Some(Fault::of("wal.missing")),
         plans: &[TEXT_3_4.disk_mib(1024), JSON_3_5_30.disk_mib(1024)],
         steps: hole,
     },
     Scenario {
-        fault: "wal-emptied",
+        name: "wal-emptied",
         about: "one member lost all files of its write-ahead log, and does not start any more.",
+        fault: Some(Fault::of("wal.missing")),
         plans: &[Plan::of("3.4.23").with(&[("logger", "zap")]), JSON_3_5_16],
         steps: emptied,
     },
     Scenario {
-        fault: "wal-corrupt",
+        name: "wal-corrupt",
         about: "bytes in the middle of one member's write-ahead log are wrong, and it does not start any more.",
+        fault: Some(Fault::of("wal.corrupt")),
         plans: &[TEXT_3_3, JSON_3_5_16],
         steps: corrupt,
     },
     Scenario {
-        fault: "wal-torn",
+        name: "wal-torn",
         about: "the last record of one member's write-ahead log was not written in full; etcd repaired it at the start.",
+        fault: None,
         plans: &[TEXT_3_4, JSON_3_5_1],
         steps: torn,
     },
@@ -54,7 +61,7 @@ fn several_files(stage: &mut Stage, member_index: usize, count: u32) {
 }
 
 fn not_found_once(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     several_files(stage, member_index, 60);
     stage.kill(member_index);
     stage.note(move_away(&stage.cluster, member_index, WalFiles::Oldest));
@@ -69,7 +76,7 @@ fn not_found_once(stage: &mut Stage) {
 }
 
 fn hole(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     several_files(stage, member_index, 110);
     stage.kill(member_index);
     stage.note(move_away(&stage.cluster, member_index, WalFiles::Second));
@@ -79,7 +86,7 @@ fn hole(stage: &mut Stage) {
 }
 
 fn emptied(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.kill(member_index);
     stage.note(move_away(&stage.cluster, member_index, WalFiles::All));
     stage.revive(member_index);
@@ -88,7 +95,7 @@ fn emptied(stage: &mut Stage) {
 }
 
 fn corrupt(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.write_values(member_index, 16, 40, "");
     stage.stop(member_index);
     stage.note(damage::flip_log(&stage.cluster, member_index));

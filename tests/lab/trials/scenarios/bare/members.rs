@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_2_3, TEXT_3_3, TEXT_3_4};
+use super::{
+    Fault, JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_2_3, TEXT_3_3, TEXT_3_4,
+    stage::Stage,
+};
 use crate::{
     faults::{
         client, damage, group,
@@ -11,67 +14,76 @@ use crate::{
         start::older_version,
     },
     plan::Plan,
-    stage::Stage,
 };
 
 pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
-        fault: "member-killed",
+        name: "member-killed",
         about: "one member was killed and stays down.",
+        fault: Some(Fault::of("member.down")),
         plans: &[TEXT_3_4, JSON_3_5_1],
         steps: one_killed,
     },
     Scenario {
-        fault: "member-long-down",
+        name: "member-long-down",
         about: "one member was stopped some minutes ago and stays down, while the others go on.",
+        fault: Some(Fault::of("member.down")),
         plans: &[TEXT_3_3, JSON_3_5_16],
         steps: long_down,
     },
     Scenario {
-        fault: "member-came-back",
+        name: "member-came-back",
         about: "one member was killed, and came back by itself.",
+        fault: None,
         plans: &[TEXT_3_3, Plan::of("3.5.30")],
         steps: one_came_back,
     },
     Scenario {
-        fault: "quorum-lost",
+        name: "quorum-lost",
         about: "two of three members were killed and stay down.",
+        fault: Some(Fault::of("quorum.lost")),
         plans: &[TEXT_2_3, TEXT_3_4, JSON_3_5_1],
         steps: two_killed,
     },
     Scenario {
-        fault: "other-token",
+        name: "other-token",
         about: "one member lost its data and was started with another cluster token: it belongs to a cluster of its own.",
+        fault: Some(Fault::of("member.mismatch")),
         plans: &[TEXT_3_3, JSON_3_5_30],
         steps: other_token,
     },
     Scenario {
-        fault: "mismatch-mended",
+        name: "mismatch-mended",
         about: "one member was refused for another cluster token until it got its data back; then another one was stopped with SIGSTOP.",
+        fault: Some(Fault::of("member.down")),
         plans: &[TEXT_3_4, JSON_3_5_16],
         steps: cluster_id_mismatch_fixed,
     },
     Scenario {
-        fault: "not-added",
+        name: "not-added",
         about: "a fourth member was started that the others were not told of.",
+        fault: Some(Fault::of("member.mismatch")),
         plans: &[TEXT_3_4, JSON_3_5_16],
         steps: not_added,
     },
     Scenario {
-        fault: "bootstrapped",
+        name: "bootstrapped",
         about: "one member lost its data, and was started as a new one of a new cluster: the others know it already.",
+        fault: Some(Fault::of("member.mismatch data.lost")),
         plans: &[TEXT_3_3, JSON_3_5_1],
         steps: bootstrapped,
     },
     Scenario {
-        fault: "member-removed",
+        name: "member-removed",
         about: "one member was removed from the cluster, and its unit goes on starting it.",
+        fault: Some(Fault::of("member.removed")),
         plans: &[TEXT_3_4, JSON_3_5_16],
         steps: removed,
     },
     Scenario {
-        fault: "member-lagging",
+        name: "member-lagging",
         about: "one follower stands still most of the time while much is written, and is sent snapshots again and again.",
+        fault: Some(Fault::of("member.lagging").slowing()),
         plans: &[
             TEXT_3_3.with(&[("snapshot-count", "1000")]),
             JSON_3_5_30.with(&[("snapshot-count", "1000")]),
@@ -79,22 +91,23 @@ pub(super) const SCENARIOS: &[Scenario] = &[
         steps: lagging,
     },
     Scenario {
-        fault: "downgrade",
+        name: "downgrade",
         about: "one member was restarted with an older minor version.",
+        fault: Some(Fault::of("version.skew")),
         plans: &[TEXT_3_4, JSON_3_5_16],
         steps: downgraded,
     },
 ];
 
 fn one_killed(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.sleep_between(1000, 2000);
     stage.kill(member_index);
     stage.sleep_between(7000, 10_000);
 }
 
 fn long_down(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.stop(member_index);
     let others = stage.others(member_index);
     stage.load(others[0], &others);
@@ -113,6 +126,7 @@ fn one_came_back(stage: &mut Stage) {
 fn two_killed(stage: &mut Stage) {
     let survivor = stage.random_member();
     for member_index in stage.others(survivor) {
+        stage.aim_at(member_index);
         stage.kill(member_index);
         stage.sleep_between(500, 2000);
     }
@@ -120,7 +134,7 @@ fn two_killed(stage: &mut Stage) {
 }
 
 fn other_token(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.write_values(member_index, 16, 20, "");
     stage.stop(member_index);
     stage.note(damage::wipe(&stage.cluster, member_index));
@@ -143,20 +157,21 @@ fn cluster_id_mismatch_fixed(stage: &mut Stage) {
     stage.start(member_index);
     stage.all_healthy();
     stage.sleep_between(5000, 8000);
-    let other = stage.others(member_index)[0];
+    let other = stage.aim_at(stage.others(member_index)[0]);
     stage.note(halt(&stage.cluster, other));
     stage.sleep_between(20_000, 25_000);
 }
 
 fn not_added(stage: &mut Stage) {
     let new = stage.cluster.enlarge("existing", &mut stage.dice);
+    stage.aim_at(new);
     stage.start(new);
     stage.await_end(new);
     stage.sleep_between(4000, 6000);
 }
 
 fn bootstrapped(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     stage.write_values(member_index, 16, 20, "");
     stage.stop(member_index);
     stage.note(damage::wipe(&stage.cluster, member_index));
@@ -166,7 +181,7 @@ fn bootstrapped(stage: &mut Stage) {
 }
 
 fn removed(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     let by = stage.others(member_index)[0];
     stage.note(remove(&stage.cluster, member_index, by));
     for _ in 0..2 {
@@ -184,7 +199,7 @@ const ENTRIES_TO_FORCE_SNAPSHOT: usize = 10_000;
 
 fn lagging(stage: &mut Stage) {
     let leader = stage.cluster.leader();
-    let member_index = stage.others(leader)[0];
+    let member_index = stage.aim_at(stage.others(leader)[0]);
     let others = stage.others(member_index);
     for round in 1..=3 {
         let write = || client::write_entries(&stage.cluster, leader, ENTRIES_TO_FORCE_SNAPSHOT);
@@ -207,7 +222,7 @@ fn lagging(stage: &mut Stage) {
 }
 
 fn downgraded(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     let older = if stage.cluster.plan().version.starts_with("3.4") { "3.3.25" } else { "3.4.23" };
     let description = older_version(&mut stage.cluster, member_index, older);
     stage.note(description);

@@ -1,15 +1,13 @@
 //! Scenarios with databases that are at their quota, close to it, or fragmented.
 
-use super::{JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
-use crate::{
-    faults::{member, quota},
-    stage::Stage,
-};
+use super::{Fault, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4, stage::Stage};
+use crate::faults::{member, quota};
 
 pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
-        fault: "quota",
+        name: "quota",
         about: "the database reached its quota, and the NOSPACE alarm was raised.",
+        fault: Some(Fault::of("db.quota-exceeded")),
         plans: &[
             TEXT_3_3.with(&[("quota-backend-bytes", "16777216")]),
             JSON_3_5_16.with(&[("quota-backend-bytes", "16777216")]),
@@ -17,8 +15,9 @@ pub(super) const SCENARIOS: &[Scenario] = &[
         steps: reached,
     },
     Scenario {
-        fault: "quota-near",
+        name: "quota-near",
         about: "the database is close to its quota.",
+        fault: Some(Fault::of("db.quota-near")),
         // The file grows in steps of 16 MiB, so the quota is a little over two steps.
         plans: &[
             TEXT_3_4.with(&[("quota-backend-bytes", "36700160")]),
@@ -27,8 +26,9 @@ pub(super) const SCENARIOS: &[Scenario] = &[
         steps: near,
     },
     Scenario {
-        fault: "fragmented",
+        name: "fragmented",
         about: "a long history was compacted and never defragmented: the database's file is far larger than what is in it.",
+        fault: Some(Fault::of("db.fragmented")),
         plans: &[TEXT_3_4, JSON_3_5_30],
         steps: fragmented,
     },

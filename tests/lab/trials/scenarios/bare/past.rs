@@ -1,5 +1,6 @@
 //! The past of a cluster before its trial. Each past leaves it sound, with old log lines.
 
+use super::{Scenario, named, stage::Stage};
 use crate::{
     faults::{
         damage::wipe,
@@ -10,8 +11,6 @@ use crate::{
         start::{taken_port, wrong_flag},
     },
     plan::Plan,
-    stage::Stage,
-    trial::codes_of,
 };
 
 /// The faults that the lab can cure, by the names of their scenarios.
@@ -20,7 +19,7 @@ pub(in crate::trials) const CURABLE: &str =
 
 /// The version before an upgrade, and after it. The gateway of 3.3 has another path, so the probe
 /// could not follow an upgrade to 3.4.
-pub(super) const UPGRADES: [(&str, &str); 4] =
+pub(in crate::trials) const UPGRADES: [(&str, &str); 4] =
     [("3.4.23", "3.5.16"), ("3.5.16", "3.5.30"), ("3.5.30", "3.6.17"), ("3.6.17", "3.7.5")];
 
 const SMALL_QUOTA: &[(&str, &str)] = &[("quota-backend-bytes", "8388608")];
@@ -53,19 +52,19 @@ impl Past {
     }
 
     /// Returns the codes of the fault that was cured, if there was one.
-    pub(super) fn cured_codes(self) -> &'static [&'static str] {
-        let Self::Cured(fault) = self else { return &[] };
-        codes_of(fault).expect("it is known what is right")
+    pub(super) fn cured_codes(self) -> &'static str {
+        let Self::Cured(fault) = self else { return "" };
+        named(fault).codes()
     }
 
     /// Whether a scenario can follow this past on such a cluster, and keeps its right answer.
-    pub(in crate::trials) fn can_precede(self, fault: &str, plan: Plan) -> bool {
+    pub(in crate::trials) fn can_precede(self, scenario: &Scenario, plan: Plan) -> bool {
         match self {
             // Large values are written without TLS, and the small quota replaces other settings.
             Self::Cured("quota") => !plan.tls && plan.more.is_empty(),
-            Self::Cured(cured) => plan.members > 1 && codes_of(cured) != codes_of(fault),
+            Self::Cured(_) => plan.members > 1 && self.cured_codes() != scenario.codes(),
             // A replaced member that bootstraps again takes the ID that was removed.
-            Self::Replacement => plan.members > 1 && fault != "bootstrapped",
+            Self::Replacement => plan.members > 1 && scenario.name != "bootstrapped",
             Self::Upgrade => version_before(plan.version).is_some(),
             Self::RollingRestart | Self::Reboot => true,
         }

@@ -1,76 +1,86 @@
 //! Scenarios with healthy clusters, which must be diagnosed as healthy.
 
-use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
+use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4, stage::Stage};
 use crate::{
     faults::{client, member, process::rolling_restart},
     plan::Plan,
-    stage::Stage,
 };
 
 pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
-        fault: "idle",
+        name: "idle",
         about: "three healthy members with nothing to do.",
+        fault: None,
         plans: &[TEXT_3_3, JSON_3_5_1],
         steps: idle,
     },
     Scenario {
-        fault: "load",
+        name: "load",
         about: "three healthy members under a light load.",
+        fault: None,
         plans: &[TEXT_3_4, JSON_3_5_30],
         steps: under_load,
     },
     Scenario {
-        fault: "rolling-restart",
+        name: "rolling-restart",
         about: "all members were restarted, one after the other, as for an upgrade; nothing is wrong.",
+        fault: None,
         plans: &[TEXT_3_4, JSON_3_5_16],
         steps: rolling,
     },
     Scenario {
-        fault: "one-member",
+        name: "one-member",
         about: "a cluster of one member, under a light load; nothing is wrong.",
+        fault: None,
         plans: &[Plan { members: 1, ..TEXT_3_3 }, Plan { members: 1, ..JSON_3_5_16 }],
         steps: one,
     },
     Scenario {
-        fault: "five-members",
+        name: "five-members",
         about: "five healthy members under a light load.",
+        fault: None,
         plans: &[Plan { members: 5, ..TEXT_3_4 }, Plan { members: 5, ..JSON_3_5_30 }],
         steps: under_load,
     },
     Scenario {
-        fault: "tls",
+        name: "tls",
         about: "three healthy members that speak TLS.",
+        fault: None,
         plans: &[TEXT_3_3.tls(), JSON_3_5_30.tls()],
         steps: under_load,
     },
     Scenario {
-        fault: "leader-moved",
+        name: "leader-moved",
         about: "leadership was moved on purpose; nothing is wrong.",
+        fault: None,
         plans: &[TEXT_3_4, JSON_3_5_16],
         steps: leader_moved,
     },
     Scenario {
-        fault: "defragmented",
+        name: "defragmented",
         about: "the history was compacted and all members were defragmented; nothing is wrong.",
+        fault: None,
         plans: &[TEXT_3_3, JSON_3_5_16],
         steps: defragmented,
     },
     Scenario {
-        fault: "member-added",
+        name: "member-added",
         about: "a fourth member was added and has just become part of the cluster; nothing is wrong.",
+        fault: None,
         plans: &[TEXT_3_4, JSON_3_5_30],
         steps: member_added,
     },
     Scenario {
-        fault: "knocking",
+        name: "knocking",
         about: "a health checker of TCP connects to each port every second and says nothing; the members speak TLS, and nothing is wrong.",
+        fault: None,
         plans: &[TEXT_3_4.tls(), JSON_3_5_16.tls()],
         steps: knocking,
     },
     Scenario {
-        fault: "busy-host",
+        name: "busy-host",
         about: "three healthy members on a machine whose processors are busy.",
+        fault: None,
         plans: &[TEXT_3_3, JSON_3_5_30],
         steps: busy_host,
     },

@@ -2,58 +2,63 @@
 
 use std::time::Duration;
 
-use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4};
-use crate::{
-    faults::{
-        client, clock,
-        group::{limit_memory, starve},
-        kernel,
-        process::pause,
-    },
-    stage::Stage,
+use super::{
+    Fault, JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4, stage::Stage,
+};
+use crate::faults::{
+    client, clock,
+    group::{limit_memory, starve},
+    kernel,
+    process::pause,
 };
 
 pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
-        fault: "cpu-quota",
+        name: "cpu-quota",
         about: "the leader gets very little processor time, under load.",
+        fault: Some(Fault::of("cpu.starvation")),
         plans: &[TEXT_3_4, JSON_3_5_30],
         steps: starved,
     },
     Scenario {
-        fault: "paused",
+        name: "paused",
         about: "the leader stood still for some seconds, twice, and goes on.",
+        fault: None,
         plans: &[TEXT_3_3, JSON_3_5_16],
         steps: paused,
     },
     Scenario {
-        fault: "long-paused",
+        name: "long-paused",
         about: "one member stood still for a minute, and has gone on since.",
+        fault: None,
         plans: &[TEXT_3_4, JSON_3_5_30],
         steps: long_paused,
     },
     Scenario {
-        fault: "oom",
+        name: "oom",
         about: "the kernel killed one member for want of memory.",
+        fault: Some(Fault::of("mem.oom")),
         plans: &[TEXT_3_3, JSON_3_5_1],
         steps: out_of_memory,
     },
     Scenario {
-        fault: "clock-ahead",
+        name: "clock-ahead",
         about: "the clock of one member is ahead.",
+        fault: Some(Fault::of("clock.skew")),
         plans: &[TEXT_3_4, JSON_3_5_16],
         steps: ahead,
     },
     Scenario {
-        fault: "clock-behind",
+        name: "clock-behind",
         about: "the clock of one member is behind.",
+        fault: Some(Fault::of("clock.skew")),
         plans: &[TEXT_3_3, JSON_3_5_30],
         steps: behind,
     },
 ];
 
 fn starved(stage: &mut Stage) {
-    let member_index = stage.cluster.leader();
+    let member_index = stage.aim_at(stage.cluster.leader());
     let others = stage.others(member_index);
     stage.load(others[0], &others);
     let ms = u32::try_from(stage.between(12, 18)).expect("a small number");
@@ -82,7 +87,7 @@ fn long_paused(stage: &mut Stage) {
 }
 
 fn out_of_memory(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     let mark = kernel::mark();
     let process = stage.cluster.members[member_index]
         .unit
@@ -111,7 +116,7 @@ fn behind(stage: &mut Stage) {
 }
 
 fn skew_clock(stage: &mut Stage, direction: i32) {
-    let member_index = stage.random_member();
+    let member_index = stage.random_victim();
     let seconds = i32::try_from(stage.between(180, 600)).expect("some minutes");
     stage.note(clock::shift_clock(&stage.cluster, member_index, direction * seconds));
     let others = stage.others(member_index);
