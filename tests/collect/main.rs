@@ -1,5 +1,5 @@
 //! Runs `collect` as an operator would, with fake tools that succeed, mislead, hang, flood and leak
-//! secrets. Tests with real clusters are in `tests/lab`.
+//! secrets. Tests with real clusters are in `tests/lab/collector`.
 
 #![expect(
     clippy::disallowed_methods,

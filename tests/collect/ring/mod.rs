@@ -1,5 +1,5 @@
 //! Tests the ring of `watch`: its files, and their way into a bundle.
-//! `tests/lab/survival.rs` kills a real recorder and fills its disk.
+//! `tests/lab/collector/survival.rs` kills a real recorder and fills its disk.
 
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
 

@@ -63,7 +63,7 @@ fn round(selection: &str) -> Round {
 }
 
 fn run_selected(playing: Playing) {
-    round(&crate::request::requested("ETCD_TRIAGE_TRIALS")).run(playing);
+    round(&crate::common::request::requested("ETCD_TRIAGE_TRIALS")).run(playing);
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn trials_are_judged() {
 #[test]
 #[ignore = "needs ETCD_TRIAGE_TRIALS; prints the trials that it selects, with their draws"]
 fn trials_are_listed() {
-    let selected = round(&crate::request::requested("ETCD_TRIAGE_TRIALS"));
+    let selected = round(&crate::common::request::requested("ETCD_TRIAGE_TRIALS"));
     println!("\n{}", round::listing(&selected.trials));
 }
 

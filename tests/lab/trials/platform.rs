@@ -1,7 +1,7 @@
 //! How the lab itself stops, starts and configures etcd on each platform, in order to inject faults.
 
 use super::site::Site;
-use crate::cluster::Cluster;
+use crate::bare::cluster::Cluster;
 
 /// The manifest of etcd on a node of kubeadm.
 pub(super) const MANIFEST: &str = "/etc/kubernetes/manifests/etcd.yaml";

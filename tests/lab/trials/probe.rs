@@ -16,7 +16,10 @@ use super::{
     site::Site,
     truth::{Sample, Stall},
 };
-use crate::{journal::now_us, plan::Plan, program::command};
+use crate::{
+    bare::{journal::now_us, plan::Plan},
+    common::program::command,
+};
 
 const SCRIPT: &str = include_str!("probe");
 

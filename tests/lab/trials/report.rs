@@ -4,7 +4,7 @@ use std::{fs, path::Path, time::Duration};
 
 use serde_json::Value;
 
-use crate::{program, record};
+use crate::common::program;
 
 /// A debug build on a busy machine needs a minute for the log of an API server that has lost etcd.
 pub(super) const ANALYSIS_LIMIT: Duration = Duration::from_secs(240);
@@ -32,7 +32,7 @@ impl Report {
         if bundles.is_empty() {
             return Self::default();
         }
-        let program = record::program().display().to_string();
+        let program = program::under_trial().display().to_string();
         let paths = bundles.iter().map(|name| folder.join(name).display().to_string());
         let paths: Vec<String> = paths.collect();
         let analyze = |format: &str| {

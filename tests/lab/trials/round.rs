@@ -19,7 +19,7 @@ use super::{
     transcript::Transcript,
     truth::{Demand, Question, Truth},
 };
-use crate::program;
+use crate::common::program;
 
 /// With more void trials than this, in percent, a round of the whole lot says too little to pass.
 const VOID_PERCENT: usize = 20;
@@ -262,7 +262,7 @@ fn announce(row: &Row, took: Duration) {
 
 /// Returns the version of the program under trial, and a checksum for changes within a commit.
 fn program_identity() -> String {
-    let path = crate::record::program();
+    let path = program::under_trial();
     let version = program::must(&[&path.to_string_lossy(), "--version"], Vec::new());
     let checksum = crc32fast::hash(&fs::read(path).expect("the program can be read"));
     format!("{}, CRC {checksum:08x}", version.lines().next().unwrap_or_default())

@@ -13,10 +13,15 @@ use tempfile::TempDir;
 
 use super::platform::Platform;
 use crate::{
-    cluster::{Cluster, DATA, programs, store},
-    node::Node,
-    program::{self, describe_output},
-    record::{self, PROGRAM, bring_program},
+    bare::{
+        PROGRAM, bring_program,
+        cluster::{Cluster, DATA},
+        node::Node,
+    },
+    common::{
+        program::{self, describe_output},
+        store::{programs, store},
+    },
 };
 
 const HOSTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/lab/hosts/hosts");
@@ -98,7 +103,7 @@ impl Site {
             scratch,
         };
         let (members, owner) = (members.to_string(), process::id().to_string());
-        let program = record::program().display().to_string();
+        let program = program::under_trial().display().to_string();
         let cluster = ["--platform", platform.name(), "--members", &members, "--etcd", version];
         site.control(
             "up",

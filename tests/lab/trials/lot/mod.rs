@@ -20,7 +20,7 @@ use super::{
     transcript::Transcript,
     truth::{Draw, Truth},
 };
-use crate::plan::Plan;
+use crate::bare::plan::Plan;
 
 /// In place of a host: `collect` runs on all of them, and the bundles are analysed together.
 const ALL_HOSTS: &str = "all-hosts";

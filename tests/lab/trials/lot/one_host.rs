@@ -2,8 +2,8 @@
 //! `benches/one-host.md` has the method and the figures.
 
 use crate::{
-    dice::Dice,
-    plan::Plan,
+    bare::plan::Plan,
+    common::dice::Dice,
     trials::scenarios::bare::{
         Case, Collecting, named,
         past::{CURABLE, Past},

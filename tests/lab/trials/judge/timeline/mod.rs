@@ -13,8 +13,7 @@ use serde_json::Value;
 use self::{events::Outcome, traces::Trace};
 use super::{Named, Verdict};
 use crate::{
-    program::{self, describe_output},
-    record,
+    common::program::{self, describe_output},
     trials::{
         injections::{Injections, journal_file},
         report::{ANALYSIS_LIMIT, items},
@@ -96,7 +95,7 @@ impl Known<'_> {
 
 /// Runs the program under trial, and keeps its timeline in the folder.
 fn timeline(folder: &Path, bundles: &[String]) -> Result<Vec<Row>, String> {
-    let program = record::program().display().to_string();
+    let program = program::under_trial().display().to_string();
     let paths: Vec<String> =
         bundles.iter().map(|it| folder.join(it).display().to_string()).collect();
     let mut argv = vec![program.as_str(), "timeline", "--all", "--format", "json"];

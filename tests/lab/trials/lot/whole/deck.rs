@@ -1,6 +1,6 @@
 //! Draws without putting back, so that a round has each choice in its planned share.
 
-use crate::dice::Dice;
+use crate::common::dice::Dice;
 
 pub(super) fn shuffled<T>(mut items: Vec<T>, dice: &mut Dice) -> Vec<T> {
     for last in (1..items.len()).rev() {

@@ -3,7 +3,7 @@
 use super::{
     Fault, JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4, stage::Stage,
 };
-use crate::{faults::damage, plan::Plan};
+use crate::bare::{faults::damage, plan::Plan};
 
 /// Settings for frequent snapshots and few retained files.
 const OFTEN: &[(&str, &str)] =

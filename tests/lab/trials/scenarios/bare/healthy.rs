@@ -1,7 +1,7 @@
 //! Scenarios with healthy clusters, which must be diagnosed as healthy.
 
 use super::{JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4, stage::Stage};
-use crate::{
+use crate::bare::{
     faults::{client, member, process::rolling_restart},
     plan::Plan,
 };

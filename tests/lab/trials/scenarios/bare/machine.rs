@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::{
     Fault, JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4, stage::Stage,
 };
-use crate::faults::{
+use crate::bare::faults::{
     client, clock,
     group::{limit_memory, starve},
     kernel,

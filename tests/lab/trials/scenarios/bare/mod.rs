@@ -22,7 +22,7 @@ pub(super) use play::SETUP;
 pub(in crate::trials) use play::{Case, Collecting, play};
 use stage::Stage;
 
-use crate::plan::Plan;
+use crate::bare::plan::Plan;
 
 /// A scenario with one fault, or with none.
 pub(in crate::trials) struct Scenario {

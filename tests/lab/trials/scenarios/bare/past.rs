@@ -1,7 +1,7 @@
 //! The past of a cluster before its trial. Each past leaves it sound, with old log lines.
 
 use super::{Scenario, named, stage::Stage};
-use crate::{
+use crate::bare::{
     faults::{
         damage::wipe,
         member,

@@ -8,12 +8,16 @@ use std::{
 
 use super::{Scenario, past::Past, stage::Stage};
 use crate::{
-    cluster::{Cluster, Member},
-    dice::Dice,
-    faults::group::SiteWeight,
-    plan::Plan,
-    program::{self, describe_output},
-    ssh::admit,
+    bare::{
+        cluster::{Cluster, Member},
+        faults::group::SiteWeight,
+        plan::Plan,
+        sshd::admit,
+    },
+    common::{
+        dice::Dice,
+        program::{self, describe_output},
+    },
     trials::{
         operator::Operator,
         probe::now_ms,

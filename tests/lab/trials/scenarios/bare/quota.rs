@@ -1,7 +1,7 @@
 //! Scenarios with databases that are at their quota, close to it, or fragmented.
 
 use super::{Fault, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4, stage::Stage};
-use crate::faults::{member, quota};
+use crate::bare::faults::{member, quota};
 
 pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {

@@ -4,11 +4,13 @@ use std::{thread, time::Duration};
 
 use super::story::Story;
 use crate::{
-    cluster::Cluster,
-    dice::Dice,
-    faults::{FaultGuard, process},
-    load::{self, Load, put_values},
-    plan::Plan,
+    bare::{
+        cluster::Cluster,
+        faults::{FaultGuard, process},
+        load::{self, Load, put_values},
+        plan::Plan,
+    },
+    common::dice::Dice,
 };
 
 /// The cluster that a scenario acts on.

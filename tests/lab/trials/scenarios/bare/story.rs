@@ -5,7 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::{cluster::Cluster, journal::now_us, plan::Settings};
+use crate::bare::{cluster::Cluster, journal::now_us, plan::Settings};
 
 /// Describes the emulation, which is the same for all clusters of bare processes.
 const EMULATED: &str = "namespaces stand for hosts; each has a root, a disk (a loop device) and a network of its own, and all share one kernel, \

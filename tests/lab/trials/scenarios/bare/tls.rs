@@ -3,7 +3,7 @@
 use super::{
     Fault, JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_3_3, TEXT_3_4, stage::Stage,
 };
-use crate::faults::start::{
+use crate::bare::faults::start::{
     expired_certificate, foreign_certificate, foreign_key, future_certificate,
     mistaken_certificate, plain_peer,
 };
@@ -53,7 +53,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[
     },
 ];
 
-fn with(stage: &mut Stage, fault: fn(&mut crate::cluster::Cluster, usize) -> String) {
+fn with(stage: &mut Stage, fault: fn(&mut crate::bare::cluster::Cluster, usize) -> String) {
     let member_index = stage.random_victim();
     let description = fault(&mut stage.cluster, member_index);
     stage.note(description);

@@ -4,7 +4,7 @@ use super::{
     Fault, JSON_3_5_1, JSON_3_5_16, JSON_3_5_30, Scenario, TEXT_2_3, TEXT_3_3, TEXT_3_4,
     stage::Stage,
 };
-use crate::{
+use crate::bare::{
     faults::{
         damage,
         wal::{WalFiles, move_away, put_back},

@@ -4,7 +4,7 @@ use std::{thread, time::Duration};
 
 use super::variables;
 use crate::{
-    program::describe_output,
+    common::program::describe_output,
     trials::{
         kind::{Data, Kind, Victims},
         operator::situation::{Correction, Deed},

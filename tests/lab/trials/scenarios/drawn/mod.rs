@@ -15,7 +15,7 @@ use case::{Case, History};
 use fault::Fault;
 
 use crate::{
-    dice::Dice,
+    common::dice::Dice,
     trials::{
         collector::Collector,
         kind::Need,

@@ -5,8 +5,7 @@ use std::fs;
 
 use super::script;
 use crate::{
-    cluster::programs,
-    program::describe_output,
+    common::{program::describe_output, store::programs},
     trials::{platform::Platform, scenarios::bare::past::UPGRADES, scene::Scene},
 };
 

@@ -1,7 +1,10 @@
 //! The clients of a run: a light load, and large lists.
 
 use super::host::Host;
-use crate::{cluster::Cluster, program::describe_output, task::Task};
+use crate::{
+    bare::{cluster::Cluster, task::Task},
+    common::program::describe_output,
+};
 
 /// The keys that large lists return: 12,000 of 1 KiB.
 const TRANSACTIONS: usize = 100;

@@ -7,12 +7,14 @@ use super::{
     host::{DISK_MIB_PER_SEC, Host, Limits, join},
 };
 use crate::{
-    cluster::{Cluster, DATA},
-    faults::{
-        network::{Traffic, Way, cut, flap, heal},
-        process::pause,
+    bare::{
+        cluster::{Cluster, DATA},
+        faults::{
+            network::{Traffic, Way, cut, flap, heal},
+            process::pause,
+        },
+        task::Task,
     },
-    task::Task,
     trials::lot::watch::{Fault, Kind},
 };
 

@@ -3,10 +3,12 @@
 use std::{fs, path::Path, sync::Arc};
 
 use crate::{
-    cluster::{Cluster, DATA},
-    faults::{disk::write_limit, group::Group},
-    node::Node,
-    task::Task,
+    bare::{
+        cluster::{Cluster, DATA},
+        faults::{disk::write_limit, group::Group},
+        node::Node,
+        task::Task,
+    },
     trials::lot::watch::Job,
 };
 

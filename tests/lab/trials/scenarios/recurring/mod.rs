@@ -16,9 +16,11 @@ use fault::Injector;
 use host::{Host, Limits};
 
 use crate::{
-    cluster::{Cluster, DATA},
-    dice::Dice,
-    plan::Plan,
+    bare::{
+        cluster::{Cluster, DATA},
+        plan::Plan,
+    },
+    common::dice::Dice,
     trials::{
         desk::Desk,
         lot::watch::{Fault, Kind, QUIET_SECS, Run},

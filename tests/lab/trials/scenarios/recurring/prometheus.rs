@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::host::Host;
-use crate::{cluster::Cluster, task::Task};
+use crate::bare::{cluster::Cluster, task::Task};
 
 /// The address of Prometheus within its node.
 pub(super) const ADDRESS: &str = "127.0.0.1:9090";

@@ -4,7 +4,7 @@ use std::{fs, process::Child};
 
 use super::wait;
 use crate::{
-    program::command,
+    common::program::command,
     trials::{scene::Scene, truth::Expected},
 };
 

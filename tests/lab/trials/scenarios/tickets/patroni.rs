@@ -10,13 +10,10 @@ use std::{
 
 use super::{NOT_AFFECTED, SETTLING_SECONDS, wait};
 use crate::{
-    cluster::Cluster,
-    dice::Dice,
-    faults::process::rolling_restart,
-    node::Node,
-    plan::Plan,
-    program::must,
-    task::Task,
+    bare::{
+        cluster::Cluster, faults::process::rolling_restart, node::Node, plan::Plan, task::Task,
+    },
+    common::{dice::Dice, program::must},
     trials::{
         probe::holds_within,
         scene::Scene,

@@ -2,14 +2,13 @@
 
 use super::{MEMBERS, Player};
 use crate::{
-    dice::Dice,
-    faults::{
+    bare::faults::{
         damage::wipe,
         disk::slow_sync,
         network::{Traffic, Way, cut, heal},
         process,
     },
-    program::describe_output,
+    common::{dice::Dice, program::describe_output},
     trials::{
         injections::Action, lot::timeline::Episode, probe::now_ms,
         scenarios::collecting::jobs::INSTALL,

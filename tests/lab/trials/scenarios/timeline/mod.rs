@@ -6,9 +6,8 @@ use std::{fs, sync::PoisonError, thread, time::Duration};
 
 use super::bare::SETUP;
 use crate::{
-    cluster::Cluster,
-    dice::Dice,
-    plan::Plan,
+    bare::{cluster::Cluster, plan::Plan},
+    common::dice::Dice,
     trials::{
         desk::Desk,
         injections::{Action, Injection, Injections, journal_file},
