@@ -20,9 +20,11 @@ macro_rules! traits {
     }};
 }
 
-#[path = "../../../released/9a234a5/items.rs"]
-mod first;
 #[path = "../../../released/3a19ae31/items.rs"]
-mod second;
+mod commit_3a19ae31;
+#[path = "../../../released/9a234a5/items.rs"]
+mod commit_9a234a5;
 #[path = "../../../released/e472cc2a/items.rs"]
-mod third;
+mod commit_e472cc2a;
+#[path = "../../../released/f56c656b/items.rs"]
+mod commit_f56c656b;

@@ -8,17 +8,35 @@
 )]
 #![expect(clippy::unwrap_used, reason = "what fails here fails the test, with its place")]
 
-#[path = "../../../released/9a234a5/command_lines.rs"]
+mod answers;
 mod command_lines;
 mod items;
-#[path = "../../../released/3a19ae31/command_lines.rs"]
-mod later_command_lines;
-#[path = "../../../released/9a234a5/library.rs"]
-mod library;
 mod schema;
 mod stored_files;
-#[path = "../../../released/e472cc2a/command_lines.rs"]
-mod third_command_lines;
+mod times_in_evidence;
+mod times_of_collection;
+
+#[path = "../../../released/9a234a5"]
+mod commit_9a234a5 {
+    pub(super) mod command_lines;
+    pub(super) mod library;
+}
+#[path = "../../../released/3a19ae31"]
+mod commit_3a19ae31 {
+    pub(super) mod command_lines;
+}
+#[path = "../../../released/e472cc2a"]
+mod commit_e472cc2a {
+    pub(super) mod command_lines;
+}
+#[path = "../../../released/f56c656b"]
+mod commit_f56c656b {
+    pub(super) mod answers;
+    pub(super) mod command_lines;
+    pub(super) mod names;
+    pub(super) mod times_in_evidence;
+    pub(super) mod times_of_collection;
+}
 
 use std::{
     fs,
@@ -29,15 +47,15 @@ use std::{
 use etcd_triage::diagnosis::{Code, Confidence, Kinship, State, Wellbeing, rank};
 use serde_json::{Value, json};
 
+use self::commit_9a234a5::library;
 use crate::page_cases::{self, PageCase};
-use crate::program;
 use crate::site::{self, Run, Site};
 
-/// The released commits, oldest first. Two have version 0.1.0, and the third is 0.2.0.
-const RELEASES: [&str; 3] = ["9a234a5", "3a19ae31", "e472cc2a"];
+/// The released commits, oldest first. Two have version 0.1.0, and the others 0.2.0 and 0.3.0.
+const RELEASES: [&str; 4] = ["9a234a5", "3a19ae31", "e472cc2a", "f56c656b"];
 
 /// Bundles that the releases wrote from real clusters, with the number of members and the cause.
-const BUNDLES: [(&str, usize, &str); 10] = [
+const BUNDLES: [(&str, usize, &str); 17] = [
     ("9a234a5/healthy.tar.gz", 3, "healthy"),
     ("9a234a5/nospace.tar.gz", 1, "db.quota-exceeded"),
     ("3a19ae31/cases/nospace/input.tar.gz", 3, "db.quota-exceeded"),
@@ -48,7 +66,31 @@ const BUNDLES: [(&str, usize, &str); 10] = [
     ("e472cc2a/redacted.tar.gz", 3, "healthy"),
     ("e472cc2a/script.tar.gz", 3, "member.down"),
     ("e472cc2a/watched.tar.gz", 3, "cpu.starvation"),
+    ("f56c656b/cases/broken/input.tar.gz", 3, "config.invalid"),
+    ("f56c656b/emptied.tar.gz", 3, "data.lost"),
+    ("f56c656b/redacted.tar.gz", 3, "healthy"),
+    ("f56c656b/repaired.tar.gz", 3, "healthy.transient"),
+    ("f56c656b/restored.tar.gz", 3, "healthy.transient"),
+    ("f56c656b/script.tar.gz", 3, "member.down"),
+    ("f56c656b/watched.tar.gz", 3, "cpu.starvation"),
 ];
+
+/// The files that the command lines of f56c656b name.
+const FILES_OF_F56C656B: [(&str, &str); 10] = [
+    ("BUNDLE", "f56c656b/redacted.tar.gz"),
+    ("WATCHED", "f56c656b/watched.tar.gz"),
+    ("BROKEN", "f56c656b/cases/broken/input.tar.gz"),
+    ("SCRIPT", "f56c656b/script.tar.gz"),
+    ("REPAIRED", "f56c656b/repaired.tar.gz"),
+    ("RESTORED", "f56c656b/restored.tar.gz"),
+    ("EMPTIED", "f56c656b/emptied.tar.gz"),
+    ("FOREIGN", "9a234a5/nospace.tar.gz"),
+    ("UNDATED", "f56c656b/watch.service"),
+    ("RELEASE", "f56c656b"),
+];
+
+/// A local URL for a watch. It is never contacted, because the tools are fakes.
+const LOCAL_URL: &str = "http://127.0.0.1:9";
 
 fn path(name: &str) -> String {
     stored(name).to_string_lossy().into_owned()
@@ -66,6 +108,26 @@ fn run_line(mut command: Command, line: &str, names: &[(&str, String)]) -> Run {
     };
     command.args(line.split(' ').map(word)).stdin(Stdio::null());
     Run::of(&command.output().unwrap())
+}
+
+/// Returns the placeholders for stored `files`, and `OUT` for the folder `out`.
+fn placeholders<'n>(files: &[(&'n str, &str)], out: &Path) -> Vec<(&'n str, String)> {
+    let paths = files.iter().map(|(name, file)| (*name, path(file)));
+    paths.chain([("OUT", out.to_string_lossy().into_owned())]).collect()
+}
+
+/// Returns a command without arguments that runs `program` in the site's folder, with its tools.
+fn on(site: &Site, program: &Path) -> Command {
+    let model = site.command(site::URL, &[]);
+    let mut command = Command::new(program);
+    command.env_clear().envs(model.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    command.current_dir(site.home()).stdin(Stdio::null());
+    command
+}
+
+/// Parses output with one JSON record a line.
+fn records(run: &Run) -> Vec<Value> {
+    run.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 #[test]
@@ -150,6 +212,7 @@ fn a_released_map_puts_the_real_names_back() {
         ("9a234a5/healthy.tar.gz", "9a234a5/healthy.map.json"),
         ("3a19ae31/redacted.tar.gz", "3a19ae31/redacted.map.json"),
         ("e472cc2a/redacted.tar.gz", "e472cc2a/redacted.map.json"),
+        ("f56c656b/redacted.tar.gz", "f56c656b/redacted.map.json"),
     ] {
         assert_eq!(site::run(&["analyze", "-v", "-o", &report, &path(bundle)]).code, 0);
         assert!(!fs::read_to_string(&report).unwrap().contains("db-2"), "{bundle}");
@@ -165,12 +228,17 @@ fn a_released_map_puts_the_real_names_back() {
 #[test]
 #[ignore = "slow: tests/run runs it"]
 fn a_released_map_keeps_its_pseudonyms_and_gains_new_ones() {
-    // The new host sorts before the known ones, so a numbering from the start would collide.
-    const LINE: &str = "db-0 etcd[7]: dial tcp 10.0.0.9:2380 from 10.0.0.2 (db-2)";
     let read = |file: &str| serde_json::from_slice::<Value>(&fs::read(file).unwrap()).unwrap();
-    for name in ["9a234a5/healthy", "3a19ae31/redacted", "e472cc2a/redacted"] {
+    for (name, known, pseudonym) in [
+        ("9a234a5/healthy", "10.0.0.2", "240.0.0.101"),
+        ("3a19ae31/redacted", "10.0.0.2", "240.0.0.101"),
+        ("e472cc2a/redacted", "10.0.0.2", "240.0.0.101"),
+        ("f56c656b/redacted", "10.77.0.12", "240.100.0.101"),
+    ] {
+        // The new host sorts before the known ones, so a numbering from the start would collide.
+        let line = format!("db-0 etcd[7]: dial tcp 10.0.0.9:2380 from {known} (db-2)");
         let site = Site::healthy();
-        site.tool("journalctl", &format!("echo '2026-11-22T16:09:10+0000 {LINE}'"));
+        site.tool("journalctl", &format!("echo '2026-11-22T16:09:10+0000 {line}'"));
         let [map, log] = ["map.json", "etcd.log"]
             .map(|name| site.home().join(name).to_string_lossy().into_owned());
         fs::copy(stored(&format!("{name}.map.json")), &map).unwrap();
@@ -189,10 +257,13 @@ fn a_released_map_keeps_its_pseudonyms_and_gains_new_ones() {
             assert!(!old.to_string().contains(&added.to_string()), "{name}: {added} is taken");
             assert!(added.as_str().is_some_and(|it| masked.contains(it)), "{name}: {masked}");
         }
-        assert!(masked.contains("from 240.0.0.101 ") && !masked.contains("db-"), "{masked}");
+        assert!(
+            masked.contains(&format!("from {pseudonym} ")) && !masked.contains("db-"),
+            "{masked}"
+        );
         fs::write(&log, masked).unwrap();
         let back = site::run(&["unmask", "--map", &map, &log]);
-        assert!(back.stdout.contains(LINE), "{name}: {}", back.describe());
+        assert!(back.stdout.contains(&line), "{name}: {}", back.describe());
     }
 }
 
@@ -240,143 +311,10 @@ fn bless_stores_changed_details_too() {
     assert_eq!([verify("--strict"), verify("--bless"), verify("--strict")], [1, 0, 0]);
 }
 
-/// Runs the command lines in order, with a new folder as `OUT`, and checks their exit codes.
-fn assert_exit_codes(lines: &[(i32, &str)], files: &[(&str, &str)]) {
-    let out = tempfile::tempdir().unwrap();
-    let mut names: Vec<_> = files.iter().map(|(name, file)| (*name, path(file))).collect();
-    names.push(("OUT", out.path().to_string_lossy().into_owned()));
-    for (code, line) in lines {
-        let run = run_line(Command::new(program::program()), line, &names);
-        assert_eq!(run.code, *code, "{line}: {}", run.describe());
-    }
-}
-
-#[test]
-#[ignore = "slow: tests/run runs it"]
-fn analysis_command_lines_of_the_first_release_keep_their_exit_codes() {
-    let files = [
-        ("BUNDLE", "9a234a5/healthy.tar.gz"),
-        ("FULL", "9a234a5/nospace.tar.gz"),
-        ("MAP", "9a234a5/healthy.map.json"),
-    ];
-    assert_exit_codes(command_lines::OF_THE_DESK, &files);
-}
-
-#[test]
-#[ignore = "slow: tests/run runs it"]
-fn command_lines_of_the_second_release_keep_their_exit_codes() {
-    let files = [
-        ("BUNDLE", "3a19ae31/redacted.tar.gz"),
-        ("FULL", "3a19ae31/cases/nospace/input.tar.gz"),
-        ("ZIP", "3a19ae31/member-down.zip"),
-        ("SCRIPT", "3a19ae31/script.tar.gz"),
-        ("MAP", "3a19ae31/redacted.map.json"),
-        ("RELEASE", "3a19ae31"),
-    ];
-    // A corrected answer: the bundle's members run 3.5.30, and etcd's guide to 3.6 requires 3.5.32.
-    let corrected = |line: (i32, &'static str)| {
-        if line == (3, "analyze --upgrade-to 3.6 BUNDLE") { (1, line.1) } else { line }
-    };
-    assert_exit_codes(
-        &later_command_lines::OF_THE_DESK.iter().copied().map(corrected).collect::<Vec<_>>(),
-        &files,
-    );
-    assert_exit_codes(&[(3, "analyze --upgrade-to 3.6 RELEASE/knowledge.tsv")], &files);
-    for command in later_command_lines::SANDBOXED {
-        // An unknown flag is refused before --help is read.
-        assert_exit_codes(
-            &[
-                (0, &format!("{command} --require-sandbox --help")),
-                (2, &format!("{command} --unknown --help")),
-            ],
-            &[],
-        );
-    }
-}
-
-#[test]
-#[ignore = "slow: tests/run runs it"]
-fn command_lines_of_the_third_release_keep_their_exit_codes() {
-    let files = [
-        ("BUNDLE", "e472cc2a/redacted.tar.gz"),
-        ("WATCHED", "e472cc2a/watched.tar.gz"),
-        ("STOPPED", "e472cc2a/cases/stopped/input.tar.gz"),
-        ("SCRIPT", "e472cc2a/script.tar.gz"),
-        ("RELEASE", "e472cc2a"),
-    ];
-    assert_exit_codes(third_command_lines::OF_THE_DESK, &files);
-}
-
-#[test]
-#[ignore = "slow: tests/run runs it"]
-fn released_collect_command_lines_are_still_accepted() {
-    let site = Site::healthy();
-    let password = site.home().join("password");
-    fs::write(&password, "hunter2\n").unwrap();
-    let names = [
-        ("PASSWORD", password.to_string_lossy().into_owned()),
-        ("OUT", site.out().to_string_lossy().into_owned()),
-    ];
-    let collect = |line: &str, more: &str| {
-        let mut command = Command::new(program::program());
-        command
-            .current_dir(site.home())
-            .env("PATH", site.home().join("bin"))
-            .env_remove("ETCDCTL_USER")
-            .arg("collect");
-        run_line(command, &format!("{line}{more}"), &names)
-    };
-    let earlier = command_lines::OF_COLLECT.iter().chain(later_command_lines::OF_COLLECT);
-    for line in earlier.chain(third_command_lines::OF_COLLECT) {
-        for more in [" --dry-run", " --print-script"] {
-            let run = collect(line, more);
-            assert!(
-                run.code == 0 && !run.stdout.is_empty(),
-                "collect {line}{more}: {}",
-                run.describe()
-            );
-        }
-    }
-    for line in command_lines::OF_OTHERS.iter().chain(third_command_lines::OF_THE_PROGRAM) {
-        assert_eq!(
-            collect(line, " --dry-run").code,
-            0,
-            "collect {line}: {}",
-            collect(line, " --dry-run").describe()
-        );
-    }
-    for (code, line) in third_command_lines::OF_A_WATCH {
-        let run = collect(line, "");
-        assert_eq!(run.code, *code, "collect {line}: {}", run.describe());
-    }
-    for line in command_lines::WRONG.iter().chain(third_command_lines::WRONG) {
-        assert_eq!(collect(line, "").code, 2, "collect {line}");
-    }
-    assert!(!site.was_run() && site.entries_in_out() == 0, "nothing was run and nothing written");
-}
-
-#[test]
-#[ignore = "slow: tests/run runs it"]
-fn collect_keeps_its_exit_codes() {
-    let site = Site::healthy();
-    let exit_code = |flags: &[&str]| site.collect(&[&["--interval", "0s"], flags].concat()).code;
-    assert_eq!(exit_code(&[]), 0, "all was obtained");
-    assert_eq!(exit_code(&["-o", "/dev/null/none.tar.gz"]), 2, "there is no such folder");
-    site.tool("etcdctl", "echo 'Error: etcdserver: mvcc: database space exceeded' >&2; exit 1");
-    assert_eq!(exit_code(&[]), 3, "rows are missing");
-    site.answer("curl", "etcd_server_has_leader 0\n");
-    site.tool(
-        "journalctl",
-        "echo '2026-11-22T10:00:01+0000 a etcd[9]: open wal error: wal: file not found'",
-    );
-    assert_eq!(exit_code(&["--fail-on", "warning"]), 1, "something was found");
-}
-
 #[test]
 fn each_prints_the_fields_that_it_had() {
     let run = site::run(&["analyze", "--each", &path("3a19ae31/member-down.zip"), &path("none")]);
-    let lines: Vec<Value> =
-        run.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let lines = records(&run);
     assert_eq!(lines[0]["given"], path("3a19ae31/member-down.zip"));
     assert_eq!(
         (&lines[0]["exit"], &lines[0]["diagnosis"]["verdict"]["primary"]),
@@ -413,16 +351,17 @@ fn findings_that_a_custom_kinship_marks_as_planned_leave_the_verdict_healthy() {
 #[test]
 fn the_schema_changed_by_addition_only() {
     for commit in RELEASES {
-        let broken = schema::breaking_changes(&schema::released(commit), &schema::current(), "");
+        let broken = schema::breaking_changes(
+            &schema::released(commit, "diagnosis"),
+            &schema::current("diagnosis"),
+            "",
+        );
         assert!(
             broken.is_empty(),
             "docs/diagnosis.schema.json broke what {commit} released:\n{}",
             broken.join("\n")
         );
     }
-    let [released, present] =
-        ["tests/released/e472cc2a/each.schema.json", "docs/each.schema.json"].map(schema::read);
-    assert_eq!(schema::breaking_changes(&released, &present, ""), Vec::<String>::new());
     // Check that each kind of breaking change is detected.
     for (place, value) in [
         ("/properties/id", Value::Null),
@@ -431,11 +370,12 @@ fn the_schema_changed_by_addition_only() {
         ("/$defs/member/properties/db_bytes", json!({ "type": "string" })),
         ("/properties/input/properties/layout/enum", json!(["bundle"])),
     ] {
-        let mut present = schema::current();
+        let mut present = schema::current("diagnosis");
         *present.pointer_mut(place).unwrap() = value;
         for commit in RELEASES {
             assert!(
-                !schema::breaking_changes(&schema::released(commit), &present, "").is_empty(),
+                !schema::breaking_changes(&schema::released(commit, "diagnosis"), &present, "")
+                    .is_empty(),
                 "a change at {place} is not seen"
             );
         }
@@ -443,10 +383,35 @@ fn the_schema_changed_by_addition_only() {
 }
 
 #[test]
+fn the_schemas_of_records_changed_by_addition_only() {
+    for (commit, name) in [
+        ("e472cc2a", "each"),
+        ("f56c656b", "each"),
+        ("f56c656b", "timeline"),
+        ("f56c656b", "lines"),
+    ] {
+        let broken =
+            schema::breaking_changes(&schema::released(commit, name), &schema::current(name), "");
+        assert_eq!(broken, Vec::<String>::new(), "{name} of {commit}");
+    }
+    for (name, place, value, is_break) in [
+        ("timeline", "/properties/kind/oneOf/0/const", json!("boot"), true),
+        ("timeline", "/properties/kind/oneOf/0/description", json!("Other words."), false),
+        ("lines", "/oneOf/0/properties/time/type", json!("integer"), true),
+        ("lines", "/oneOf/0/description", json!("Other words."), false),
+    ] {
+        let mut present = schema::current(name);
+        *present.pointer_mut(place).unwrap() = value;
+        let broken = schema::breaking_changes(&schema::released("f56c656b", name), &present, "");
+        assert_eq!(!broken.is_empty(), is_break, "{name} at {place}");
+    }
+}
+
+#[test]
 #[ignore = "slow: tests/run runs it"]
 fn a_reader_of_each_release_understands_every_diagnosis() {
-    let readers =
-        RELEASES.map(|commit| jsonschema::validator_for(&schema::relaxed(commit)).unwrap());
+    let readers = RELEASES
+        .map(|commit| jsonschema::validator_for(&schema::relaxed(commit, "diagnosis")).unwrap());
     let complaints = |of: &str, json: &Value| {
         readers
             .iter()
