@@ -39,6 +39,7 @@ mod remarks;
 mod same_cluster;
 mod short_paths;
 mod sources;
+mod stated_hosts;
 mod story;
 mod subject;
 mod time_range;
@@ -67,6 +68,7 @@ use parts::{ClusterParts, Parts};
 pub use procedure::{Choice, procedure};
 use reading::{Text, read_text};
 pub use short_paths::short_paths;
+use stated_hosts::StatedHosts;
 pub use story::{SCREEN_ROWS, StoryOptions, story};
 use subject::ReadText;
 pub use subject::{DiskErrors, LeftOut};
@@ -266,6 +268,13 @@ fn evidence_in(
     let in_paths: Vec<String> = in_paths.into_iter().filter(|name| !is_known(name)).collect();
     names.extend(in_paths);
     let reports = Reports::from_texts(entries());
+    let stated_node = |path: &str| {
+        node_of(path)
+            .or_else(|| node_by_pod(path))
+            .or_else(|| reports.host_of(path))
+            .map(str::to_owned)
+    };
+    let stated = StatedHosts::of(extracts().map(|(path, extract)| (stated_node(path), extract)));
     let runs = ContainerMembers::from_texts(extracts());
     let writer = form.and_then(|form| host_reports::version(form, entries()));
     let shows_etcd_log = extracts().any(|(_, extract)| has_etcd_log(extract));
@@ -273,16 +282,15 @@ fn evidence_in(
     drop(placed);
     let (mut entries, mut texts, mut mentions) = (Vec::new(), Vec::new(), PlatformHints::default());
     let (read, mut unread) = parts.cited();
-    for (path, entry) in read {
-        let of_pod = || node_by_pod(&path);
-        let of_report = || reports.host_of(&path);
+    for (path, mut entry) in read {
         let of_run = || runs.member_of(&path);
         let by_name = || named_in(&path, names.iter().map(String::as_str));
         let find_node =
-            || node_of(&path).or_else(of_pod).or_else(of_report).or_else(by_name).or_else(of_run);
+            || stated_node(&path).or_else(|| by_name().or_else(of_run).map(str::to_owned));
         let extract = &entry.content.extract;
         let is_skipped = extract.is_about_other_programs && extract.lines == 0;
-        let node = if is_skipped { None } else { find_node().map(str::to_owned) };
+        let node = if is_skipped { None } else { find_node() };
+        stated.check_guesses(&mut entry.content.extract, node.as_deref());
         entries.push(EntryRow::from_entry(&entry, node.as_deref()));
         let signs = entry.content.observations.map(|observations| {
             let (extract, hints) = (&entry.content.extract, observations.mentions);

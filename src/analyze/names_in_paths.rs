@@ -114,8 +114,8 @@ fn words(path: &str) -> impl Iterator<Item = std::ops::Range<usize>> {
     })
 }
 
-/// Returns the time range of a text's only etcd log. Returns `None` if the log has a host or member
-/// name, which is more reliable than the path.
+/// Returns the time range of a text's only etcd log. Returns `None` if the log has a host, a label or
+/// a member name, which is more reliable than the path.
 fn span(extract: &Extract) -> Option<Span> {
     let mut logs = extract.logbook.logs().filter(|(_, log)| log.understood > 0);
     let (writer, log) = logs.next().filter(|_| logs.next().is_none())?;
@@ -125,7 +125,7 @@ fn span(extract: &Extract) -> Option<Span> {
     // Client messages alone do not make a member's log.
     let is_of_client = |id: &str| id.starts_with("client-") || id.starts_with("grpc-");
     log.sightings().find(|sighting| !is_of_client(sighting.message.id.as_str()))?;
-    let is_named = writer.host.is_some() || !log.names.is_empty();
+    let is_named = writer.host_or_label().is_some() || !log.names.is_empty();
     (!is_named).then_some(Span { from, to, is_excerpt: extract.lines <= MAX_EXCERPT_LINES })
 }
 

@@ -3,6 +3,7 @@
 
 pub(super) mod answers;
 mod close;
+mod guessed_hosts;
 mod host_names;
 mod host_owner;
 mod hosts;
@@ -99,6 +100,8 @@ pub struct FactsBuilder {
     about: Vec<(MemberRef, MemberFact)>,
     /// The names of members, which pods may share.
     called: KnownNames,
+    /// The hosts that only a heading, a container's name or a path suggests.
+    guessed_hosts: BTreeSet<Untrusted>,
     /// The members named in member lists.
     members: ListedMembers,
     /// Members whose container is down or in a restart loop.
@@ -263,6 +266,7 @@ impl FactsBuilder {
 
     fn enter(&mut self, path: &str, node: Option<&str>, mut extract: Extract) {
         extract.logbook.reclaim_activities();
+        self.guessed_hosts.append(&mut extract.guessed_hosts);
         self.facts.entries += 1;
         self.facts.lines += extract.lines;
         self.facts.dropped += extract.dropped + extract.logbook.dropped;
@@ -294,7 +298,7 @@ impl FactsBuilder {
         // The collector's own requests are not those of a client.
         if !path.ends_with(STDERR) && !row_setting.command_contains("etcdctl") {
             for mut event in extract.logbook.take_events() {
-                event.writer.host = event.writer.host.or_else(|| node.map(Untrusted::from));
+                event.writer.default_to_node(node);
                 self.facts.events.push(event);
             }
         }
@@ -368,7 +372,7 @@ impl FactsBuilder {
                     .insert(path.to_owned(), first.quote.citation().path().to_owned());
                 continue;
             }
-            writer.host = writer.host.or_else(|| node.map(Untrusted::from));
+            writer.default_to_node(node);
             self.enter_log(writer, log);
         }
     }

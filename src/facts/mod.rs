@@ -55,6 +55,7 @@ pub use logs::{MemberLog, PatroniNode};
 pub use measured::{SampledMetrics, Window};
 pub use members::copied_data::CopiedData;
 pub use members::force_new_cluster::{FORCE_NEW_CLUSTER, ForcedBy, ForcedMember};
+pub use members::identity::machine_names;
 pub use members::lists::MemberList;
 pub use members::member::Member;
 pub use members::setting_values::{Configured, SettingValue};

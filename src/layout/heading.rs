@@ -24,6 +24,11 @@ pub(super) fn heading(text: &str) -> Option<&str> {
     .or_else(|| if text.ends_with([':', '：', '】']) { handwritten_heading(text) } else { None })
 }
 
+/// Whether a heading may be about anything numbered, since no tool's format makes its word a host.
+pub fn is_guessed_heading(text: &str) -> bool {
+    tail_heading(text.trim()).or_else(|| banner_heading(text.trim())).is_some()
+}
+
 /// Whether a line is one of the two separators that dshbak prints around a host's name.
 pub(super) fn is_dshbak_separator(text: &str) -> bool {
     text.len() == 16 && text.bytes().all(|b| b == b'-')

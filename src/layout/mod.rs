@@ -29,6 +29,7 @@ pub use foreign::{
     BUNDLE_FORMATS, BundleFormat, MissingEvidence, detect_format, host_of_report, host_report_root,
     is_hostname_file, is_version_file, kubespray_host, node_of_archive, talos_node,
 };
+pub use heading::is_guessed_heading;
 pub use loose::{named_in, node_of};
 pub use native::{
     folder_of, history_name, is_capture, is_collected, is_command_output, is_manifest,

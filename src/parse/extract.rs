@@ -1,6 +1,6 @@
 //! The parsed content of one text, grouped by the command that printed it.
 
-use std::{ops::RangeInclusive, sync::Arc};
+use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
 
 use super::{
     api_server::ApiServerFile,
@@ -94,6 +94,9 @@ pub struct Passage {
 pub struct Extract {
     /// The output, split at prompts.
     pub passages: Vec<Passage>,
+    /// The hosts that only a heading, a container's name or the text's path suggests. They group
+    /// the evidence, but never show that a member runs on a second host.
+    pub guessed_hosts: BTreeSet<Untrusted>,
     /// Whether the text is mostly about other programs, so that at most some lines were parsed.
     pub is_about_other_programs: bool,
     /// The summaries of the logs.

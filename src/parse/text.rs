@@ -156,6 +156,18 @@ impl Reader {
         self.prompt(Some(host), "", line);
     }
 
+    /// Like [`Self::heading`], for a word that only looks like a host's name.
+    pub fn guessed_heading(&mut self, host: &str, line: Line<'_>) {
+        let is_noted = self.note_guess(host.into());
+        self.prompt(is_noted.then_some(host), "", line);
+    }
+
+    /// Notes that a host is guessed. Returns false if there are too many: it must then not be used.
+    fn note_guess(&mut self, host: Untrusted) -> bool {
+        let guessed = &mut self.extract.guessed_hosts;
+        guessed.contains(&host) || guessed.len() < MAX_PASSAGES && guessed.insert(host)
+    }
+
     /// Starts a passage of a container whose lines do not name it.
     pub fn container(&mut self, name: &str) {
         self.end_passage();

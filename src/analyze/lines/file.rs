@@ -176,7 +176,9 @@ impl<'a> FileSorter<'a> {
         if let Some(known) = self.writers.get(&self.writer_key) {
             return *known;
         }
-        let writer = Writer { host: host.map(Into::into), process: process.map(Into::into) };
+        // The first reading knows whether the name is a host or only a label.
+        let writer =
+            Writer { host: host.map(Into::into), label: None, process: process.map(Into::into) };
         let (owner, placement) = self.store.job.owners.of_writer(&self.file, &writer);
         let is_wanted = self.store.job.selection.has_owner(&owner);
         let stream = self.store.stream_of(owner, is_etcd(&writer));

@@ -111,7 +111,9 @@ impl<'a> Owners<'a> {
     /// Returns the owner and the clock of a writer's lines.
     pub(super) fn of_writer(&self, file: &KnownFile<'_>, writer: &Writer) -> (Owner, Placement) {
         let facts = &self.reading.evidence.facts;
-        let is_on_host = |log: &&MemberLog| writer.host.is_none() || log.writer.host == writer.host;
+        let is_on_host = |log: &&MemberLog| {
+            writer.host.is_none() || log.writer.host_or_label() == writer.host.as_ref()
+        };
         let on_host = || file.own_logs().filter(is_on_host);
         let of_file = file.row.whose.first().filter(|_| file.row.whose.len() == 1);
         let host = writer.host.as_ref().or(of_file);
@@ -122,7 +124,7 @@ impl<'a> Owners<'a> {
             .or_else(|| only_member(file.logs.iter().map(|(_, log)| *log).filter(is_on_host)));
         let name = member.map(|member| facts.key(member)).or_else(|| host.cloned());
         let owner = name.map_or_else(|| Owner::Unnamed(file.rotation.log.clone()), Owner::Named);
-        let writer = Writer { host: host.cloned(), process: writer.process.clone() };
+        let writer = Writer { host: host.cloned(), label: None, process: writer.process.clone() };
         let placement = match on_host().find(|log| log.writer.process == writer.process) {
             Some(log) if log.member == member => self.clocks.of_log(log),
             _ => self.clocks.of_writer(file.row.path(), &writer),

@@ -158,7 +158,8 @@ impl Filter<'_, '_> {
             LineRole::Container(name) => (None, Some(name)),
             LineRole::Boundary | LineRole::Text => (None, None),
         };
-        let writer = Writer { host: host.map(Into::into), process: process.map(Into::into) };
+        let writer =
+            Writer { host: host.map(Into::into), label: None, process: process.map(Into::into) };
         let number = self.passage.number.saturating_add(1);
         self.passage = Passage { number, writer, ..Passage::default() };
     }
@@ -179,7 +180,7 @@ impl Filter<'_, '_> {
             return self.sorter.count_other_line();
         }
         let Passage { labelled, writer, number, .. } = &self.passage;
-        let host = labelled.host.as_ref().or(writer.host.as_ref()).map(Untrusted::raw);
+        let host = labelled.host_or_label().or(writer.host.as_ref()).map(Untrusted::raw);
         let process = labelled.process.as_ref().or(writer.process.as_ref()).map(Untrusted::raw);
         let is_cited = self.capture.is_cited(record.line);
         self.sorter.add(record, (read.host.or(host), read.process.or(process)), *number, is_cited);

@@ -167,13 +167,18 @@ pub(super) fn path_of(log: &Log) -> Option<&str> {
     Some(log.first.as_ref()?.quote.citation().path())
 }
 
-/// Gives a log the name and zone that it has in the whole evidence. Returns `None` if it was left
+/// Gives a log the host, name and zone that it has in the whole evidence. Returns `None` if it was left
 /// out there, as a copy or as the log of another cluster.
-fn identify(writer: &Writer, log: &mut Log, whole: &LogsByPath<'_>) -> Option<()> {
+fn identify(writer: &mut Writer, log: &mut Log, whole: &LogsByPath<'_>) -> Option<()> {
     let is_same = |other: &Writer| {
-        other.process == writer.process && (writer.host.is_none() || other.host == writer.host)
+        let has_name = |name| other.host_or_label() == Some(name);
+        other.process == writer.process && writer.host_or_label().is_none_or(has_name)
     };
-    let (_, known) = whole.get(path_of(log)?)?.iter().find(|(other, _)| is_same(other))?;
+    let (other, known) = whole.get(path_of(log)?)?.iter().find(|(other, _)| is_same(other))?;
+    // The lines that confirm a label may lie outside the window.
+    if writer.label.is_some() && writer.host.is_none() {
+        writer.host.clone_from(&other.host);
+    }
     let complete = |own: &mut BTreeSet<Untrusted>, all: &BTreeSet<Untrusted>| {
         if own.is_empty() && all.len() == 1 {
             own.clone_from(all);
@@ -200,6 +205,7 @@ fn only_logs(extract: Extract) -> Extract {
     let lines = extract.logbook.logs().map(|(_, log)| log.lines).sum();
     Extract {
         passages: logged_flags.collect(),
+        guessed_hosts: extract.guessed_hosts,
         is_about_other_programs: extract.is_about_other_programs,
         logbook: extract.logbook,
         patroni: extract.patroni,

@@ -3,7 +3,7 @@
 use super::{LineObservers, MAX_PASTE_BYTES, journal};
 use crate::{
     bundle::{Line, Lines},
-    layout::{LineRole, Piece, Transcript, repair_paste, repeated_records},
+    layout::{LineRole, Piece, Transcript, is_guessed_heading, repair_paste, repeated_records},
     parse::{
         text::{Reader, Taken},
         tool_output::{Pods, Visibility},
@@ -160,6 +160,9 @@ pub(super) fn take_as(
     }
     match role {
         LineRole::Prompt(prompt) => reader.prompt(prompt.host, prompt.command, line),
+        LineRole::Host(host) if is_guessed_heading(line.text()) => {
+            reader.guessed_heading(host, line);
+        }
         LineRole::Host(host) => reader.heading(host, line),
         LineRole::Boundary => reader.end_passage(),
         LineRole::Container(name) => reader.container(name),

@@ -155,7 +155,8 @@ impl<'f> DatedLog<'f> {
 
     fn of_patroni(facts: &Facts, node: &'f PatroniNode) -> Option<Self> {
         let marks = node.log.periods().iter().flat_map(|period| [&period.first, &period.last]);
-        let writer = Writer { host: node.host.clone(), process: Some(patroni::PROGRAM.into()) };
+        let writer =
+            Writer { host: node.host.clone(), label: None, process: Some(patroni::PROGRAM.into()) };
         Self::new(facts, writer, None, marks.collect())
     }
 
@@ -165,7 +166,11 @@ impl<'f> DatedLog<'f> {
         let mut marks: Vec<&Mark> =
             failures.chain(&log.started).chain(&log.served).chain(&log.exited).collect();
         marks.sort_by_key(|mark| mark.quote.citation().line());
-        let writer = Writer { host: server.host.clone(), process: Some("kube-apiserver".into()) };
+        let writer = Writer {
+            host: server.host.clone(),
+            label: None,
+            process: Some("kube-apiserver".into()),
+        };
         Self::new(facts, writer, None, marks)
     }
 }

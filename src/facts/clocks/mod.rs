@@ -136,8 +136,9 @@ impl Clocks {
     /// gets that of the most similar one.
     pub fn of_writer(&self, path: &str, writer: &Writer) -> Placement {
         let in_file = self.by_path.get(path).into_iter().flatten();
-        let nearest = in_file
-            .min_by_key(|(known, _)| (known.host != writer.host, known.process != writer.process));
+        let nearest = in_file.min_by_key(|(known, _)| {
+            (known.host_or_label() != writer.host_or_label(), known.process != writer.process)
+        });
         let of_host = || self.by_host.get(writer.host.as_ref()?);
         *nearest.map(|(_, placement)| placement).or_else(of_host).unwrap_or(&self.usual)
     }

@@ -55,6 +55,7 @@ impl FactsBuilder {
             questions,
             requests,
             quoted: prose,
+            guessed_hosts,
             ..
         } = self;
         facts.dropped += dropped;
@@ -131,6 +132,7 @@ impl FactsBuilder {
         facts.set_misdirected_apart();
         drop_tls_mismatches(&mut facts);
         drop_answers_without_certs(&mut facts);
+        super::guessed_hosts::yield_to_stated(&mut facts, &guessed_hosts);
         drop_copies(&mut facts.logs);
         drop_excerpts(&mut facts.logs);
         separate_clones(&mut facts);

@@ -20,16 +20,18 @@ pub(in crate::facts) fn peers_expect_other_id(log: &Log, id: &Untrusted) -> bool
     meant.flat_map(|s| &s.mismatched_ids).any(|(own, meant)| own == id && meant != id)
 }
 
+/// Whether a member's name or URLs have this host.
+pub(in crate::facts) fn is_home_of(host: &Untrusted, member: &Member) -> bool {
+    let urls: Vec<Untrusted> = member.endpoints.iter().chain(&member.peers).cloned().collect();
+    is_member_host(host, member.name.as_ref(), &urls)
+}
+
 /// Reassigns a log to its own host if it uses the name of a member known to run elsewhere. This
 /// happens when a machine is cloned with its data or the configuration is copied.
 pub(in crate::facts) fn separate_clones(facts: &mut Facts) {
     let is_at_home = |log: &MemberLog| {
         let member = log.member.and_then(|at| facts.members.get(at));
-        log.writer.host.as_ref().zip(member).is_some_and(|(host, member)| {
-            let urls: Vec<Untrusted> =
-                member.endpoints.iter().chain(&member.peers).cloned().collect();
-            is_member_host(host, member.name.as_ref(), &urls)
-        })
+        log.writer.host.as_ref().zip(member).is_some_and(|(host, member)| is_home_of(host, member))
     };
     let homes: Vec<MemberIndex> = facts
         .logs

@@ -420,6 +420,14 @@ fn is_same_machine(named: &Identity, hosted: &Identity) -> bool {
             .any(|url| same(host_of(address_of(url.raw()))))
 }
 
+/// Yields the names under which a host or a member may appear elsewhere: its own, that without the
+/// domain, and the node in a name that k3s made.
+pub fn machine_names(name: &str) -> impl Iterator<Item = &str> {
+    let is_address = name.bytes().all(|b| b.is_ascii_digit() || b == b'.');
+    let short = name.split_once('.').filter(|_| !is_address).map(|(short, _)| short);
+    [name].into_iter().chain(short).chain(node_of_k3s(name))
+}
+
 /// Extracts the node from a k3s or RKE2 member name: the node name, a hyphen and the first eight
 /// digits of a UUID (k3s, `pkg/etcd/etcd.go`, `setName`, since its first release with etcd). A node
 /// that rejoins gets a new suffix.

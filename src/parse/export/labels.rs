@@ -58,11 +58,21 @@ impl Labels {
         Some(self.node_of_static_pod().unwrap_or(host))
     }
 
-    /// Returns the node if the labels name the pod that the kubelet starts for etcd. A StatefulSet
-    /// numbers its pods instead.
+    /// Returns the unlabelled word in a column, or the node if that word is a static pod.
+    pub(super) fn word_in(&self, column: usize) -> Option<&str> {
+        let word = self.names.get(column)?;
+        Some(self.node_of_pod(word).unwrap_or(word))
+    }
+
+    /// Returns the node if the labels name the pod that the kubelet starts for etcd.
     pub(super) fn node_of_static_pod(&self) -> Option<&str> {
-        let (_, pod) = self.host.as_ref().filter(|_| self.is_in_system_namespace)?;
-        pod.strip_prefix("etcd-").filter(|node| !is_number(node))
+        let (_, pod) = self.host.as_ref()?;
+        self.node_of_pod(pod)
+    }
+
+    /// Returns the node in the name of a static pod. A StatefulSet numbers its pods instead.
+    fn node_of_pod<'p>(&self, pod: &'p str) -> Option<&'p str> {
+        pod.strip_prefix("etcd-").filter(|node| self.is_in_system_namespace && !is_number(node))
     }
 
     /// Takes the labels of an enclosing object or a header, where they are missing or more exact.
@@ -167,13 +177,6 @@ impl Labels {
                     self.names.push(name.into());
                 }
             }
-        }
-    }
-
-    /// Takes one of the unlabelled names as the host, unless a label names it.
-    pub(super) fn choose_name(&mut self, column: usize) {
-        if self.host.is_none() {
-            self.host = self.names.get(column).map(|name| (HOST_KEYS.len(), name.clone()));
         }
     }
 }

@@ -7,13 +7,14 @@ use crate::{
     bundle::OwnedLine,
     line::{date, stamp::When},
     parse::{
+        journal,
         log::{Body, LogLine, stack_trace::is_stack},
         logbook::Writer,
     },
 };
 
-/// Maximum number of different names in a column that names hosts. More are ids of lines.
-const MAX_HOSTS: usize = 16;
+/// Maximum number of different words in a column that tells writers apart. More are ids of lines.
+const MAX_WRITERS: usize = 16;
 
 /// A line with its times.
 #[derive(Debug)]
@@ -36,7 +37,8 @@ impl Timed {
 
 /// Returns the time that the program wrote in a line, or else that of its journal.
 pub(super) fn own_time(text: &str) -> Option<When> {
-    let read = LogLine::read(text)?;
+    let entry = journal::Entry::read(text);
+    let read = entry.as_ref().map_or_else(|| LogLine::read(text), journal::Entry::line)?;
     let of_zap = if let Body::Zap(zap) = &read.body { zap.ts } else { None };
     Some(of_zap.or(read.stamp)?.when())
 }
@@ -209,30 +211,32 @@ fn streams(mut log: Vec<Timed>) -> BTreeMap<Writer, Vec<Timed>> {
     let is_etcd = |program: &&str| program.contains("etcd");
     // A container may have any name, so a name means another program only beside one called etcd.
     let names_etcd = labels().filter_map(|of| of.program.as_deref()).any(|name| is_etcd(&name));
-    let column = column_of_hosts(&labels().collect::<Vec<_>>());
+    let column = column_of_writers(&labels().collect::<Vec<_>>());
     let mut streams: BTreeMap<Writer, Vec<Timed>> = BTreeMap::new();
-    for mut line in log.drain(..) {
-        let writer = line.entry.labels.as_mut().map_or_else(Writer::default, |labels| {
-            column.into_iter().for_each(|column| labels.choose_name(column));
+    for line in log.drain(..) {
+        let writer = line.entry.labels.as_ref().map_or_else(Writer::default, |labels| {
+            let host = labels.host();
+            let label = column.filter(|_| host.is_none()).and_then(|at| labels.word_in(at));
             let process = labels.program.as_deref().filter(|name| names_etcd && !is_etcd(name));
-            Writer { host: labels.host().map(Into::into), process: process.map(Into::into) }
+            let [host, label, process] = [host, label, process].map(|it| it.map(Into::into));
+            Writer { host, label, process }
         });
         streams.entry(writer).or_default().push(line);
     }
     streams
 }
 
-/// Returns which of the unlabelled names in each line is its host: one that tells a few streams
-/// apart, or the name of an etcd pod.
-fn column_of_hosts(all: &[&Labels]) -> Option<usize> {
+/// Returns which of the unlabelled words in each line labels its writer: one that tells a few
+/// streams apart, or the name of an etcd pod. It may as well be the ID of a boot or a process.
+fn column_of_writers(all: &[&Labels]) -> Option<usize> {
     let columns = all.iter().map(|labels| labels.names.len()).max()?;
     (0..columns).find(|column| {
         let names: BTreeSet<&str> =
             all.iter().filter_map(|labels| labels.names.get(*column)).map(|name| &**name).collect();
         let is_pod =
             |name: &&str| name.starts_with("etcd") && name.contains(|c: char| c.is_ascii_digit());
-        (2..=MAX_HOSTS.min(all.len() / 2)).contains(&names.len())
-            || names.len() <= MAX_HOSTS && names.iter().all(is_pod)
+        (2..=MAX_WRITERS.min(all.len() / 2)).contains(&names.len())
+            || names.len() <= MAX_WRITERS && names.iter().all(is_pod)
     })
 }
 

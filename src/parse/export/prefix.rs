@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::{Entry, escapes::Unescaped, found::MAX_ESCAPINGS, labels::Labels};
+use super::{
+    Entry, escapes::Unescaped, found::MAX_ESCAPINGS, labels::Labels, unpack::is_journal_entry,
+};
 use crate::{
     bundle::OwnedLine,
     parse::log::{LogLine, is_record, record_start},
@@ -59,9 +61,10 @@ fn unquoted(prefix: &str, rest: &str) -> String {
     text.trim_end().to_owned()
 }
 
-/// Returns the prefix and the record of a line that the parsers cannot read with its prefix.
+/// Returns the prefix and the record of a line that the parsers cannot read with its prefix. They
+/// can read a journal's JSON, whose fields before the message are no prefix.
 pub(super) fn unknown_prefix(line: &str) -> Option<(&str, String)> {
-    if is_record(line) {
+    if is_record(line) || is_journal_entry(line) {
         return None;
     }
     let (at, record) = split_prefix(line)?;

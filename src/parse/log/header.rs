@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use memchr::memmem::Finder;
 
-use super::{Body, Form, Level, LogLine, logrus, wrapper, zap::Zap};
+use super::{Body, Form, HostSource, Level, LogLine, logrus, wrapper, zap::Zap};
 use crate::{catalog::messages::word_before_colon, line::date, text::split_at_mark};
 
 /// Parses a line with all its wrappers.
@@ -36,10 +36,12 @@ pub(super) fn read_usual(text: &str) -> Option<LogLine<'_>> {
 fn wrapped<'a>(inner: LogLine<'a>, outer: wrapper::Outer<'a>) -> LogLine<'a> {
     let (stamp, other) = wrapper::better_of(inner.stamp, outer.stamp);
     let repeats = inner.repeats.saturating_mul(outer.repeats.unwrap_or(1));
+    let (host, host_source) = outer.name().unzip();
     LogLine {
         stamp,
         other,
-        host: outer.host,
+        host,
+        host_source: host_source.unwrap_or(HostSource::Stated),
         process: outer.process,
         pid: outer.pid.or(inner.pid),
         repeats,

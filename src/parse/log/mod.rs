@@ -48,8 +48,10 @@ pub struct LogLine<'a> {
     pub stamp: Option<Stamp<'a>>,
     /// The other date, if the line has two.
     pub other: Option<Stamp<'a>>,
-    /// The host, from syslog or journald.
+    /// The host, from syslog, journald or a tool's prefix.
     pub host: Option<&'a str>,
+    /// The reason to take `host` for a host.
+    pub host_source: HostSource,
     /// The process that wrote the line: `etcd`, `k3s`, `kernel`, `kube-apiserver`.
     pub process: Option<&'a str>,
     /// The process ID.
@@ -65,6 +67,17 @@ pub struct LogLine<'a> {
     pub repeats: u64,
     /// The log format, recognized by the header.
     pub form: Form,
+}
+
+/// The reason to take a name in a line for its host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HostSource {
+    /// The line's format has the host or the pod in that place.
+    Stated,
+    /// It is the name of a container, which stands in for its unknown host.
+    Container,
+    /// It is a word before the line that looks like a host's name.
+    Word,
 }
 
 /// The message of a log line.
@@ -155,6 +168,7 @@ impl<'a> LogLine<'a> {
             stamp: None,
             other: None,
             host: None,
+            host_source: HostSource::Stated,
             process: None,
             pid: None,
             level: None,

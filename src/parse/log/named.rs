@@ -1,5 +1,6 @@
 //! Strips the name that multi-node tools put before each line. It may be the only clue to the
-//! line's host.
+//! line's host. Any other word can stand there too, so it is only a label, unless the format is
+//! that of one tool.
 
 use std::net::Ipv4Addr;
 
@@ -48,7 +49,7 @@ pub(super) fn tool<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
     if !is_node_name(name) || !is_record(rest) {
         return None;
     }
-    outer.host = outer.host.or(Some(name));
+    outer.label = outer.label.or(Some(name));
     Some(rest)
 }
 
@@ -72,7 +73,7 @@ pub(super) fn file<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
         None if is_record(rest) => rest,
         None => return None,
     };
-    outer.host = outer.host.or_else(|| path.rsplit('/').find_map(host_in_path_part));
+    outer.label = outer.label.or_else(|| path.rsplit('/').find_map(host_in_path_part));
     Some(rest)
 }
 
@@ -168,8 +169,9 @@ pub(super) fn compose<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a st
     };
     let is_name = is_word(task) && node.is_none_or(is_word);
     if is_name {
+        outer.host = node.or(outer.host);
         // A service with one container is usually called `etcd`, which identifies no host.
-        outer.host = node.or(outer.host).or_else(|| Some(task).filter(|task| is_node_name(task)));
+        outer.container = outer.container.or_else(|| Some(task).filter(|task| is_node_name(task)));
     }
     is_name.then(|| rest.strip_prefix(' ').unwrap_or(rest))
 }
@@ -183,7 +185,7 @@ pub(super) fn node<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str> 
     let is_host =
         is_name && (name.contains(['.', '-']) || name.bytes().any(|b| b.is_ascii_digit()));
     if is_host {
-        outer.host = outer.host.or(Some(name));
+        outer.label = outer.label.or(Some(name));
     }
     is_name.then_some(rest)
 }

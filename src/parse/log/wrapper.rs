@@ -6,7 +6,10 @@ use std::sync::LazyLock;
 use jiff::Timestamp;
 use memchr::memmem::Finder;
 
-use super::named::{compose, file, node, pod, talos, tool};
+use super::{
+    HostSource,
+    named::{compose, file, node, pod, talos, tool},
+};
 use crate::{
     line::{
         date,
@@ -25,6 +28,10 @@ const MAX_WRAPPERS: usize = 5;
 pub(super) struct Outer<'a> {
     pub(super) stamp: Option<Stamp<'a>>,
     pub(super) host: Option<&'a str>,
+    /// The container or process that Compose or goreman names.
+    pub(super) container: Option<&'a str>,
+    /// A word before the line that looks like a host's name, though no format says that it is one.
+    pub(super) label: Option<&'a str>,
     pub(super) process: Option<&'a str>,
     pub(super) pid: Option<u64>,
     /// The count from syslog's `message repeated N times`.
@@ -221,6 +228,14 @@ pub(super) fn syslog<'a>(outer: &mut Outer<'a>, text: &'a str) -> Option<&'a str
 const PROCESSES_WITHOUT_PID: &[&str] = &["kernel", "etcd", "systemd", "k3s", "rke2", "kubelet"];
 
 impl<'a> Outer<'a> {
+    /// Returns the most reliable name for the line's host.
+    pub(super) fn name(&self) -> Option<(&'a str, HostSource)> {
+        let from = |name: Option<&'a str>, source| name.map(|name| (name, source));
+        from(self.host, HostSource::Stated)
+            .or(from(self.container, HostSource::Container))
+            .or(from(self.label, HostSource::Word))
+    }
+
     /// Records a parsed header and returns the message after it.
     fn record_header(
         &mut self,
@@ -233,7 +248,8 @@ impl<'a> Outer<'a> {
         let process = if unit == "init.scope" { "systemd" } else { unit };
         // Prefer a name prefixed to the line over `localhost`.
         let named = host.filter(|host| !host.starts_with("localhost"));
-        (self.host, self.process, self.pid) = (named.or(self.host).or(host), Some(process), pid);
+        self.host = named.or(self.host).or(host.filter(|_| self.name().is_none()));
+        (self.process, self.pid) = (Some(process), pid);
         message
     }
 }

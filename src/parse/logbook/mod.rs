@@ -17,6 +17,7 @@ pub mod raft;
 mod sighting;
 mod source_ports;
 mod start;
+mod writer;
 mod zone;
 
 pub(super) use carried::{Amounts, NamedValues, SIGHTING_CAPTURES};
@@ -24,6 +25,7 @@ pub use mark::Mark;
 pub(super) use note::{ProvidedFacts, RepeatedLine, is_trouble, suggests_failure};
 pub use sighting::{MANY_BYTES, MANY_KEYS, ReasonLines, Sighting};
 pub use start::Start;
+pub use writer::Writer;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -79,22 +81,6 @@ impl CurrentLine for ParsedLine<'_> {
 
     fn cite(&self) -> Citation {
         self.line.cite()
-    }
-}
-
-/// The host and process that wrote a log.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Writer {
-    /// The host, from syslog or journald.
-    pub host: Option<Untrusted>,
-    /// The program, from syslog or journald.
-    pub process: Option<Untrusted>,
-}
-
-impl Writer {
-    /// Returns the program's relation to etcd. Lines without a program's name count as etcd's own.
-    pub fn kind(&self) -> WriterKind {
-        self.process.as_ref().map_or(WriterKind::Etcd, |process| WriterKind::of(process.raw()))
     }
 }
 
@@ -242,26 +228,24 @@ impl Logbook {
     }
 
     /// Records a line and returns whether it is a log line: one with a logger's or journal's
-    /// header, or a known message without a header. `host` is the host of the terminal it was
-    /// pasted from.
-    pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, host: Option<&Untrusted>) -> bool {
+    /// header, or a known message without a header.
+    pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, writer: &Writer) -> bool {
         let hit = read.message();
-        let writer = Writer::from_line(read, host);
         let parsed = ParsedLine { line, stamp: read.stamp.as_ref() };
         self.count_towards_check(1);
-        self.events.line(&writer, read, hit.as_ref().map(|hit| hit.message.id), &parsed);
+        self.events.line(writer, read, hit.as_ref().map(|hit| hit.message.id), &parsed);
         let is_bare = read.form == Form::Bare && read.host.is_none() && read.process.is_none();
         // A Go panic has no header and follows the log of the crashed process.
-        let is_end = || read.words().starts_with("panic: ") && self.index.contains_key(&writer);
+        let is_end = || read.words().starts_with("panic: ") && self.index.contains_key(writer);
         if is_bare && hit.is_none() && !is_end() {
             return false;
         }
-        let is_etcd = is_etcd_line(&writer, read.form);
+        let is_etcd = is_etcd_line(writer, read.form);
         // Lines of other programs count only if they contain a known message.
         if !is_etcd && hit.is_none() {
             return true;
         }
-        let Some(at) = self.open(&writer) else {
+        let Some(at) = self.open(writer) else {
             self.dropped += 1;
             return true;
         };
@@ -288,15 +272,6 @@ impl Logbook {
         self.index.insert(writer.clone(), at);
         self.logs.push(Log::default());
         Some(at)
-    }
-}
-
-impl Writer {
-    pub(super) fn from_line(read: &LogLine<'_>, host: Option<&Untrusted>) -> Self {
-        Writer {
-            host: read.host.map(Untrusted::from).or_else(|| host.cloned()),
-            process: read.process.map(Untrusted::from),
-        }
     }
 }
 

@@ -163,7 +163,11 @@ mod tests {
         let source = Source::new("etcd.log");
         let mut book = Logbook::default();
         for (number, text) in (1..).zip(lines) {
-            book.line(source.line(number, text), &LogLine::read(text).unwrap(), None);
+            book.line(
+                source.line(number, text),
+                &LogLine::read(text).unwrap(),
+                &Default::default(),
+            );
         }
         book.finish();
         book

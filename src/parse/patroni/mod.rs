@@ -3,7 +3,7 @@
 mod period;
 mod wording;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::{SignedDuration, tz::Offset};
 use serde_json::{Map, Value};
@@ -14,7 +14,7 @@ pub(super) use wording::required_words;
 
 use super::{
     log::{Body, Form, LogLine},
-    logbook::Mark,
+    logbook::{Mark, Writer},
 };
 use crate::{bundle::Line, text::Untrusted};
 
@@ -121,6 +121,8 @@ impl PatroniLog {
 #[derive(Clone, Debug, Default)]
 pub struct PatroniLogs {
     logs: BTreeMap<Option<Untrusted>, PatroniLog>,
+    /// The keys of `logs` that are only labels.
+    labels: BTreeSet<Untrusted>,
     /// Whether Patroni keeps its state in another store than etcd.
     has_other_store: bool,
     /// The node that writes the present lines, once a text without hosts has named a second one.
@@ -135,7 +137,13 @@ impl PatroniLogs {
 
     /// Yields the logs, each with its host.
     pub fn logs(&self) -> impl Iterator<Item = (Option<&Untrusted>, &PatroniLog)> {
-        self.logs.iter().map(|(host, log)| (host.as_ref(), log))
+        let is_host = |key: &&Untrusted| !self.labels.contains(*key);
+        self.logs.iter().map(move |(key, log)| (key.as_ref().filter(is_host), log))
+    }
+
+    /// Turns the labels for which `is_host` holds into hosts.
+    pub fn confirm_labels(&mut self, is_host: &dyn Fn(&Untrusted) -> bool) {
+        self.labels.retain(|label| !is_host(label));
     }
 
     /// Whether Patroni or its PostgreSQL wrote a line. They share their output, and their lines
@@ -152,12 +160,13 @@ impl PatroniLogs {
     }
 
     /// Records a line of any program, and returns whether it is Patroni's.
-    pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, host: Option<&Untrusted>) -> bool {
+    pub fn line(&mut self, line: Line<'_>, read: &LogLine<'_>, writer: &Writer) -> bool {
         self.observe(read.words());
         let Some(report) = report(read) else { return self.is_writer_of(read) };
-        let host = read.host.map(Untrusted::from).or_else(|| host.cloned());
+        let host = writer.host_or_label().cloned();
         let host = host.or_else(|| self.follow_writer(report, read.words()));
         if self.logs.len() < MAX_HOSTS || self.logs.contains_key(&host) {
+            self.labels.extend(writer.label.clone());
             let mark = Mark::new(line, read.stamp.as_ref());
             self.logs.entry(host).or_default().line(report, read.words(), mark);
         }

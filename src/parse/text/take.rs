@@ -15,7 +15,7 @@ use crate::{
         etcdctl::{Place, Quoted},
         host::rows::{Row, row},
         http::bodies,
-        log::{Body, LogLine, find_record, find_syslog, stack_trace::is_stack},
+        log::{Body, HostSource, LogLine, find_record, find_syslog, stack_trace::is_stack},
         logbook::Writer,
         logbook::events::CLIENT_RETRY,
         metrics::Reading,
@@ -199,12 +199,13 @@ impl Reader {
         let dated = self.span.zip(read.stamp).and_then(|(span, stamp)| span.date(stamp));
         let dated = dated.map(|stamp| LogLine { stamp: Some(stamp), ..read.clone() });
         let read = dated.as_ref().unwrap_or(read);
-        let process = self.labelled.process.as_ref().filter(|_| read.process.is_none());
-        let labelled = process.map(|name| LogLine { process: Some(name.raw()), ..read.clone() });
+        let process = self.labelled.process.clone().filter(|_| read.process.is_none());
+        let labelled =
+            process.as_ref().map(|name| LogLine { process: Some(name.raw()), ..read.clone() });
         let read = labelled.as_ref().unwrap_or(read);
-        let host = self.labelled.host.as_ref().or(self.passage.host.as_ref());
+        let mut writer = self.writer_of(read);
         if let Some(filter) = &mut self.filter {
-            match filter.admit(line.text(), read, &Writer::from_line(read, host)) {
+            match filter.admit(line.text(), read, &writer) {
                 // A line without a date may be for another parser.
                 Admission::Refused => return read.stamp.is_some(),
                 Admission::Background => {}
@@ -212,15 +213,16 @@ impl Reader {
             }
         }
         let had_patroni = !self.extract.patroni.is_empty();
-        if self.extract.patroni.line(line, read, host) {
+        if self.extract.patroni.line(line, read, &writer) {
             if !had_patroni && !self.extract.patroni.is_empty() {
                 // Earlier lines of Patroni may have been learned as those of an unknown writer.
                 self.repeated.forget();
             }
             let read = LogLine { process: Some(patroni::PROGRAM), ..read.clone() };
-            return self.extract.logbook.line(line, &read, host);
+            writer.process = Some(patroni::PROGRAM.into());
+            return self.extract.logbook.line(line, &read, &writer);
         }
-        let taken = self.extract.logbook.line(line, read, host);
+        let taken = self.extract.logbook.line(line, read, &writer);
         // etcd 3.4 and later log their own command line when they start.
         if taken
             && let Some(args) =
@@ -229,6 +231,22 @@ impl Reader {
             self.take_logged_flags(args, line);
         }
         taken
+    }
+
+    /// Returns the writer that a line names, or else an export's labels, or else the prompt.
+    fn writer_of(&mut self, read: &LogLine<'_>) -> Writer {
+        let mut writer = Writer::from_line(read, self.labelled.host.as_ref());
+        let container = read.host.filter(|_| read.host_source == HostSource::Container);
+        if container.is_some_and(|name| !self.note_guess(name.into())) {
+            writer.label = writer.host.take();
+        }
+        if writer.host_or_label().is_none() {
+            match &self.labelled.label {
+                Some(label) => writer.label = Some(label.clone()),
+                None => writer.host.clone_from(&self.passage.host),
+            }
+        }
+        writer
     }
 
     fn take_logged_flags(&mut self, args: &str, line: Line<'_>) {

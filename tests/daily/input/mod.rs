@@ -6,6 +6,7 @@ mod database;
 mod determinism;
 mod etcd_files;
 mod exports;
+mod guessed_hosts;
 mod history;
 mod hostile;
 mod indexed_lines;

@@ -16,12 +16,21 @@ fn has_cause(json: &Value, member: &Value) -> bool {
     })
 }
 
+/// Whether a name has the form of journald's IDs of boots, machines and invocations.
+fn is_journal_id(name: &Value) -> bool {
+    name.as_str().is_some_and(|it| it.len() == 32 && it.bytes().all(|b| b.is_ascii_hexdigit()))
+}
+
 impl Report<'_> {
     /// Each step has a title, and no sentence about a present fault was left without steps.
     pub(super) fn check_steps(&mut self) {
         let json = self.json;
         for finding in items(&json["findings"]) {
             let steps = items(&finding["do"]);
+            let hosts = steps.iter().flat_map(|step| items(&step["hosts"]));
+            for name in hosts.chain(items(&finding["members"])) {
+                self.expect(!is_journal_id(name), "an ID is taken for a host", name);
+            }
             let is_fault = finding["state"] == "active" && finding["severity"] != "info";
             self.expect(!is_fault || !steps.is_empty(), "a fault has no step", &finding["says"]);
             if is_fault && finding["code"] == "member.down" && finding["explained_by"].is_string() {

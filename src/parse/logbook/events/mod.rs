@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub(in crate::parse) use wording::{CLIENT_RETRY, WORDS_OF_CLIENTS, host_event, may_report_event};
 
-use super::{CurrentLine, Logbook, ParsedLine, Writer, activity::Activity};
+use super::{CurrentLine, Logbook, ParsedLine, Writer, activity::Activity, writer::confirm_keys};
 use crate::{
     bundle::Line,
     catalog::{MessageId, msg},
@@ -77,6 +77,10 @@ pub(super) struct Events {
 impl Events {
     pub(super) fn activities(&mut self) -> impl Iterator<Item = &mut Activity> {
         self.activities.values_mut()
+    }
+
+    pub(super) fn confirm_labels(&mut self, is_host: &dyn Fn(&Untrusted) -> bool) {
+        confirm_keys(&mut self.activities, |(writer, ..)| writer, is_host);
     }
 
     /// Corrects the order for a newest-first text.

@@ -156,9 +156,12 @@ fn the_label_of_a_stream_names_the_writer_of_its_lines() {
         let evidence = read_files(&[("export", write(&reversed(&log)))]);
         let logs = evidence.facts.logs.iter();
         let lines: Vec<_> = logs
-            .map(|log| (log.writer.host.as_ref().map(|host| host.raw()), log.log.lines))
+            .map(|log| (log.writer.host_or_label().map(|host| host.raw()), log.log.lines))
             .collect();
         assert_eq!(lines, [(Some("etcd-0"), 2), (Some("etcd-1"), 4)], "{name}");
+        // Only k9s prints the pod without a key.
+        let has_hosts = evidence.facts.logs.iter().all(|log| log.writer.host.is_some());
+        assert_eq!(has_hosts, *name != "k9s", "{name}");
     }
 }
 
