@@ -36,8 +36,7 @@ const WRONG_LOGIN: &str = "authentication failed, invalid user ID or password";
 
 /// Returns the advice for the rows of a manifest, most useful first.
 pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
-    let asked_by_ssh: BTreeSet<&str> =
-        rows.iter().filter(|row| row.kind == "ssh").map(node_of).collect();
+    let asked_by_ssh = nodes_by_ssh(rows);
     let missing: Vec<&Row> = rows.iter().filter(|row| row.is_missing()).collect();
     let mut all = Vec::new();
     let unreached: Vec<&Row> = missing
@@ -64,17 +63,11 @@ pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
         let sentence = if is_wrong { words.wrong_login } else { words.wants_login };
         all.push(Advice { text: sentence.to_owned(), commands: Vec::new() });
     }
-    let denied = || {
-        missing
-            .iter()
-            .copied()
-            .filter(|row| row.state == Some(RowState::Denied) && !wants_login(row))
-    };
     let without_sudo = |node: &&str| {
         let mut ssh_rows = rows.iter().filter(|row| row.kind == "ssh" && node_of(row) == *node);
         ssh_rows.any(|row| row.why.as_deref().is_some_and(|why| why.contains(WITHOUT_SUDO)))
     };
-    let nodes = denied().map(node_of).filter(|node| asked_by_ssh.contains(node));
+    let nodes = denied_nodes(rows).filter(|node| asked_by_ssh.contains(node));
     let (no_sudo, no_rights): (BTreeSet<&str>, BTreeSet<&str>) = nodes.partition(without_sudo);
     for (nodes, sentence) in [(no_rights, words.rights_there), (no_sudo, words.no_sudo)] {
         if !nodes.is_empty() {
@@ -84,21 +77,6 @@ pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
                 commands: Vec::new(),
             });
         }
-    }
-    // etcd's own files hold its values, and cron's lines and a container's description hold
-    // passwords, so nobody is asked to print them.
-    let is_command = |row: &&Row| {
-        ![FILES, "history"].contains(&row.kind.as_str())
-            && !row.path.contains("/host/container-")
-            && !asked_by_ssh.contains(node_of(row))
-    };
-    let commands = sudo_commands(denied().filter(is_command));
-    if !commands.is_empty() {
-        all.push(Advice { text: words.rights.to_owned(), commands });
-        all.push(Advice { text: words.rights_after.to_owned(), commands: Vec::new() });
-    }
-    if denied().any(|row| row.kind == FILES) {
-        all.push(Advice { text: words.rights_for_files.to_owned(), commands: Vec::new() });
     }
     let by_script = rows.iter().filter(|row| row.why.as_deref() == Some(SCRIPT_REASON));
     let nodes: Vec<&str> = by_script.map(node_of).collect();
@@ -117,6 +95,22 @@ pub(super) fn for_rows(rows: &[Row], words: &CollectWords) -> Vec<Advice> {
         all.push(Advice { text: sentence.to_owned(), commands: Vec::new() });
     }
     all
+}
+
+/// Whether the user who collected lacked a right on that same host.
+pub(super) fn needs_root(rows: &[Row]) -> bool {
+    let asked_by_ssh = nodes_by_ssh(rows);
+    denied_nodes(rows).any(|node| !asked_by_ssh.contains(node))
+}
+
+fn nodes_by_ssh(rows: &[Row]) -> BTreeSet<&str> {
+    rows.iter().filter(|row| row.kind == "ssh").map(node_of).collect()
+}
+
+/// Yields the node of each row that a host denied, rather than etcd.
+fn denied_nodes(rows: &[Row]) -> impl Iterator<Item = &str> {
+    let is_denied = |row: &&Row| row.is_missing() && row.state == Some(RowState::Denied);
+    rows.iter().filter(is_denied).filter(|row| !wants_login(row)).map(node_of)
 }
 
 fn wants_login(row: &Row) -> bool {
@@ -141,25 +135,6 @@ fn is_log(row: &Row) -> bool {
         && (has_lines || is_kept_back)
 }
 
-/// Returns the commands of the denied rows with `sudo` in front, without duplicates. An
-/// administrator is asked to run nothing else.
-fn sudo_commands<'r>(denied: impl Iterator<Item = &'r Row>) -> Vec<String> {
-    let mut commands: Vec<String> = Vec::new();
-    for row in denied {
-        let command = if row.argv.is_empty() {
-            let show =
-                if row.reads.iter().any(|file| file.ends_with(".gz")) { "zcat -f" } else { "cat" };
-            format!("sudo {show} {}", row.reads.join(" "))
-        } else {
-            format!("sudo {}", row.command_line())
-        };
-        if !commands.contains(&command) {
-            commands.push(command);
-        }
-    }
-    commands
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -178,31 +153,16 @@ mod tests {
     }
 
     #[test]
-    fn denied_commands_are_listed_once_with_sudo() {
-        let journal = ["journalctl", "-u", "etcd", "--since=24 hours ago"];
-        let files = Row {
-            reads: ["/var/log/messages-1.gz", "/var/log/messages"].map(str::to_owned).to_vec(),
-            ..row("a/x", RowState::Denied, &[], "")
-        };
-        let rows = [
-            row("a/journal/etcd.log", RowState::Denied, &journal, ""),
-            row("a/journal/etcd.log", RowState::Denied, &journal, ""),
-            row(
-                "a/http/health.json",
-                RowState::Failed,
-                &["curl", "http://127.0.0.1:2379/health"],
-                "",
-            ),
-            files,
+    fn root_is_needed_only_for_what_this_host_denied() {
+        let denied = |path, why| row(path, RowState::Denied, &["journalctl"], why);
+        let by_ssh = row("db-2/ssh", RowState::Collected, &["ssh", "--", "db-2", "sh -s"], "");
+        let others = [
+            by_ssh,
+            denied("db-2/journal/etcd.log", ""),
+            denied("db-1/etcdctl/alarm-list.json", "etcdserver: permission denied"),
         ];
-        let commands = for_rows(&rows, &EN.collect).remove(0).commands;
-        assert_eq!(
-            commands,
-            [
-                "sudo journalctl -u etcd '--since=24 hours ago'",
-                "sudo zcat -f /var/log/messages-1.gz /var/log/messages"
-            ]
-        );
+        assert!(!needs_root(&others));
+        assert!(needs_root(&[&others[..], &[denied("db-1/journal/etcd.log", "")]].concat()));
     }
 
     #[test]

@@ -14,7 +14,8 @@ use std::{
 };
 
 use super::{
-    Exit, advice,
+    Exit,
+    advice::{self, Advice},
     analyze::FailOn,
     collect::before::{self, Before},
     missing,
@@ -38,6 +39,9 @@ pub(super) struct Summary {
     pub(super) fail_on: Option<FailOn>,
     pub(super) has_checklist: bool,
     pub(super) before: Option<Before>,
+    /// The request to collect as root, if rights were missing. It has the user's own words, and so
+    /// no pseudonyms.
+    pub(super) as_root: Vec<Advice>,
 }
 
 /// Analyses the finished bundle and prints the summary. With `to_stdout`, the bundle is copied to
@@ -107,6 +111,7 @@ fn print_summary(
                 render::story::happened::write(&diagnosis, input.as_deref(), words, width, out)?;
             }
         }
+        write_missing(collected, &summary.as_root, words, output, out)?;
         write_bundle_summary(collected, kept, &diagnosis.input.digest, words, output, out)?;
         sharing::write_summary(collected, words, width, out)
     };
@@ -190,12 +195,11 @@ fn unmask_steps(diagnosis: &mut Diagnosis, collected: &Collected, words: &Words)
 /// The number of digest digits shown: enough to distinguish two bundles at a glance.
 const DIGEST_DIGITS: usize = 12;
 
-/// Writes the missing evidence with advice, the bundle's path and digest, and the next steps.
-/// A terminal gets less, so that the answer stays on the screen.
-fn write_bundle_summary(
+/// Writes the missing evidence with advice. A terminal gets less, so that the answer stays on the
+/// screen.
+fn write_missing(
     collected: &Collected,
-    kept: Option<&Path>,
-    digest: &str,
+    as_root: &[Advice],
     words: &Words,
     output: &Output,
     out: &mut dyn Write,
@@ -234,13 +238,31 @@ fn write_bundle_summary(
     for remark in remarks.filter_map(|row| row.why.as_deref()).collect::<BTreeSet<_>>() {
         wrap::item(out, width, "  - ", &collected.unmask(&words.translate(remark)))?;
     }
-    for advice in advice::for_rows(&manifest.rows, &words.collect) {
-        wrap::item(out, width, "", &collected.unmask(&advice.text))?;
+    let mut of_rows = advice::for_rows(&manifest.rows, &words.collect);
+    for Advice { text, commands } in &mut of_rows {
+        [text].into_iter().chain(commands).for_each(|text| *text = collected.unmask(text));
+    }
+    for advice in of_rows.iter().chain(as_root) {
+        wrap::item(out, width, "", &advice.text)?;
         // Commands are not wrapped, so that they can be pasted.
         for command in &advice.commands {
-            writeln!(out, "  {}", escape(&collected.unmask(command)))?;
+            writeln!(out, "  {}", escape(command))?;
         }
     }
+    Ok(())
+}
+
+/// Writes the bundle's path and digest, and the next steps. A terminal gets less.
+fn write_bundle_summary(
+    collected: &Collected,
+    kept: Option<&Path>,
+    digest: &str,
+    words: &Words,
+    output: &Output,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let (width, is_brief) = (output.width(), output.is_terminal());
+    let manifest = &collected.manifest;
     if kept.is_some() && collected.has_evidence() {
         sharing::write_copy_command(collected, words, width, out)?;
     }

@@ -6,10 +6,12 @@
 )]
 
 mod arguments;
+mod as_root;
 pub(super) mod before;
 mod dry_run;
 mod events;
 mod prometheus;
+mod repeat;
 mod systemd;
 mod watch;
 mod watch_flags;
@@ -25,7 +27,7 @@ use std::{
 };
 
 use super::{
-    Exit, closing,
+    Exit, advice, closing,
     output::Output,
     place::{self, PlaceError},
     remote, sharing,
@@ -129,7 +131,11 @@ fn collect_once(
             for line in plan.instances.iter().filter(|_| arguments.elsewhere.from.is_none()) {
                 output.progress(&escape(&words.translate_discovery(line)).to_string());
             }
+            let as_root = advice::needs_root(&collected.manifest.rows).then(|| {
+                as_root::advice(arguments, watched, collected.map.as_deref(), &words.collect)
+            });
             let summary = closing::Summary {
+                as_root: as_root.unwrap_or_default(),
                 fail_on: arguments.fail_on,
                 has_checklist: arguments.checklist,
                 before,

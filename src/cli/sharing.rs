@@ -73,6 +73,11 @@ impl SharingArguments {
         !self.redact.is_empty() || self.preview
     }
 
+    /// Whether `--map` was given.
+    pub(super) fn names_map(&self) -> bool {
+        self.map.is_some()
+    }
+
     /// Returns the settings for a printed script.
     pub(super) fn for_script(&self, words: &Words) -> ScriptSharing {
         let (drop, redact) = (self.drop.clone(), self.redact_values());

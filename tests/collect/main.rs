@@ -109,11 +109,7 @@ fn a_journal_that_may_not_be_read_is_denied_though_journalctl_ends_with_0() {
     assert_eq!(row["state"], "denied");
     assert!(row["why"].as_str().unwrap().contains("not seeing messages"), "{row}");
     assert!(run.stdout.contains("denied"), "{}", run.stdout);
-    assert!(
-        run.stdout.contains("\n  sudo journalctl --no-pager -o short-iso -u etcd -r --since="),
-        "{}",
-        run.stdout
-    );
+    assert!(run.stdout.contains("etcd-triage collect --endpoints "), "{}", run.stdout);
     let gaps = analyze(&site.bundle())["coverage"]["gaps"].to_string();
     assert!(gaps.contains("journal/etcd.log and 7 more (denied: Hint:"), "{gaps}");
 }

@@ -3,7 +3,7 @@
 use super::{NextSteps, collection::NextCollection, held::Held};
 use crate::{
     diagnosis::{Code, Gap},
-    facts::{MemberIndex, instance::Supervisor},
+    facts::{Collection, MemberIndex, instance::Supervisor},
     platform::{Output, Pipeline, is_host_local, pipelines},
     rules,
     words::{Values, fill},
@@ -57,9 +57,13 @@ impl NextSteps<'_> {
     }
 
     /// Asks for root's rights if a member's log is missing for lack of them. Any other command would
-    /// fail for the same user.
+    /// fail for the same user, and root's output of it would not be redacted.
     pub(super) fn ask_for_root(&self, gap: &mut Gap) {
-        let is_denied = self.facts.collections.iter().all(|it| it.scope.is_data_dir_denied);
+        let lacks_rights = |it: &Collection| {
+            let is_member = || self.facts.member_on(&it.host).is_some();
+            it.scope.is_data_dir_denied || it.scope.is_journal_denied && is_member()
+        };
+        let is_denied = self.facts.collections.iter().all(lacks_rights);
         if let Some(site) = self.site.as_ref().filter(|_| is_denied && !self.facts.has_logs()) {
             ask_for(gap, site.again_as_root());
         }

@@ -2,7 +2,7 @@
 
 #![expect(
     clippy::disallowed_methods,
-    reason = "the command line, its folder and its environment are repeated for systemd"
+    reason = "the folder of the command is repeated for systemd, and its cgroup is read"
 )]
 
 use std::{env, fs, path::Path};
@@ -10,20 +10,13 @@ use std::{env, fs, path::Path};
 use jiff::Timestamp;
 
 use super::{
-    Arguments, from_env,
-    watch::{Watched, redacted},
+    Arguments,
+    repeat::{self, for_shell},
+    watch::Watched,
 };
-use crate::{
-    cli::{completions::options_with_value, definition},
-    platform::shell_quote,
-    words::{Values, WatchWords, fill},
-};
+use crate::words::{Values, WatchWords, fill};
 
 const UNIT: &str = "etcd-triage-watch";
-
-/// The flags that are replaced or left out. A login may hold a password, and a unit is readable by
-/// all.
-const REPLACED_FLAGS: [&str; 5] = ["--watch", "--watch-dir", "--user", "--print-unit", "--"];
 
 /// A watch as systemd must start it, without the user's shell.
 pub(super) struct Command {
@@ -43,61 +36,16 @@ pub(super) fn is_needed() -> bool {
 /// the watch.
 pub(super) fn command(arguments: &Arguments, watched: &Watched, ends_ms: i64) -> Command {
     let text = |path: &Path| path.to_string_lossy().into_owned();
-    let mut words = vec![env::current_exe().map_or("etcd-triage".to_owned(), |path| text(&path))];
+    let mut words = vec![repeat::program()];
     let end = Timestamp::from_millisecond(ends_ms).unwrap_or_default();
     words.extend(["watch".to_owned(), end.to_string()]);
-    words.extend(kept_flags(env::args_os().skip(1).map(|word| text(Path::new(&word)))));
+    words.extend(repeat::given_flags(&["--watch-dir"]));
     words.push(format!("--watch-dir={}", text(&watched.folder)));
-    let user = arguments.user.clone().or_else(|| from_env("ETCDCTL_USER"));
-    let name = user.as_deref().and_then(|user| user.split(':').next());
-    words.extend(
-        name.filter(|_| arguments.password_file.is_some()).map(|it| format!("--user={it}")),
-    );
-    let settings = [
-        ("endpoints", &arguments.endpoints),
-        ("cacert", &arguments.cacert),
-        ("cert", &arguments.cert),
-        ("key", &arguments.key),
-    ];
-    for (name, _) in settings.into_iter().filter(|(_, flag)| flag.is_none()) {
-        let value = from_env(&format!("ETCDCTL_{}", name.to_uppercase()))
-            .filter(|_| arguments.instance.is_none());
-        words.extend(value.map(|value| format!("--{name}={value}")));
-    }
+    let user = repeat::user_name(arguments).filter(|_| arguments.password_file.is_some());
+    words.extend(user.map(|name| format!("--user={name}")));
+    words.extend(repeat::flags_of_variables(arguments));
     let folder = env::current_dir().map_or("/var/tmp".to_owned(), |folder| text(&folder));
-    Command { words: words.iter().map(|word| printable(word)).collect(), folder }
-}
-
-/// Returns the flags to repeat, with their values. The command's name and the duration are left
-/// out, so both spellings of a watch give the same result.
-fn kept_flags(mut given: impl Iterator<Item = String>) -> Vec<String> {
-    let with_value = options_with_value(&definition());
-    let mut kept = Vec::new();
-    while let Some(word) = given.next() {
-        let value = if with_value.contains(&word) { given.next() } else { None };
-        let flag = word.split('=').next().unwrap_or_default();
-        if flag.starts_with('-') && !REPLACED_FLAGS.contains(&flag) {
-            kept.push(word);
-            kept.extend(value);
-        }
-    }
-    kept
-}
-
-/// Removes the password of a URL. Other words must stay as they are to work.
-fn printable(word: &str) -> String {
-    if word.contains("://") && word.contains('@') { redacted(word) } else { word.to_owned() }
-}
-
-/// Joins the words of a command for a shell.
-pub(super) fn for_shell(words: &[String]) -> String {
-    let quote = |word: &String| {
-        let rest = word.trim_start_matches('-');
-        let dashes = word.strip_suffix(rest).unwrap_or_default();
-        let empty = if dashes.is_empty() { "''" } else { "" };
-        format!("{dashes}{}", shell_quote(rest).unwrap_or_else(|| empty.to_owned()))
-    };
-    words.iter().map(quote).collect::<Vec<_>>().join(" ")
+    Command { words, folder }
 }
 
 /// Returns the command that runs the watch as a transient service.

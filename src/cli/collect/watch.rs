@@ -12,7 +12,9 @@ use std::{
 use rustix::process::Signal;
 
 use super::{
-    Arguments, collect_once, prepare_or_report, systemd,
+    Arguments, collect_once, prepare_or_report,
+    repeat::for_shell,
+    systemd,
     watch_flags::{End, TOO_LONG},
     watch_progress::{Progress, time},
 };
@@ -104,7 +106,7 @@ pub(super) fn run(
         return Ok(Exit::Ok);
     }
     if arguments.dry_run {
-        let command = redacted(&systemd::for_shell(member.request_words()));
+        let command = redacted(&for_shell(member.request_words()));
         let values = values.into_iter().chain([("command", command)]).collect();
         output.data(|out| writeln!(out, "{}\n", fill(words.watch.dry, &values)))?;
         return collect_once(arguments, Some(&watched), words, output);
@@ -216,7 +218,7 @@ fn print_hints(
     if arguments.recording.watch_dir.is_some() {
         stop.push(format!("--watch-dir={}", watched.folder.display()));
     }
-    output.progress(&fill(words.to_stop, &Values::from([("command", systemd::for_shell(&stop))])));
+    output.progress(&fill(words.to_stop, &Values::from([("command", for_shell(&stop))])));
     if site.program("systemd-run").is_some() && systemd::is_needed() {
         let command = systemd::run_command(&systemd::command(arguments, watched, ends_ms));
         let command = format!("kill {} && {command}", std::process::id());

@@ -1,5 +1,6 @@
 //! The command line, and its compatibility with earlier releases.
 
+mod as_root;
 mod backups;
 mod before;
 mod cli;

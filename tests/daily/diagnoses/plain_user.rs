@@ -27,6 +27,19 @@ fn root_is_asked_for_only_if_something_was_denied() {
 }
 
 #[test]
+fn a_member_with_only_its_journal_denied_is_not_asked_for_the_raw_journal() {
+    let manifest = json!({
+        "format": "etcd-triage/bundle/1.0", "tool": { "name": "etcd-triage" }, "host": "db-1",
+        "rows": [{ "path": "nodes/db-1/journal/etcd.log", "kind": "journal", "state": "denied" }],
+    });
+    let list = "a1, started, db-1, http://10.0.0.1:2380, http://10.0.0.1:2379, false\n";
+    let files = [("manifest.json", format!("{manifest:#}\n")), ("list.txt", list.to_owned())];
+    let questions = diagnose_files(&files).undecided;
+    assert!(!questions.is_empty());
+    assert!(questions.iter().all(|it| it.ask == "etcd-triage collect"), "{questions:?}");
+}
+
+#[test]
 fn a_collection_that_reached_no_pod_is_followed_by_one_on_a_member() {
     let manifest = json!({
         "format": "etcd-triage/bundle/1.0", "tool": { "name": "etcd-triage" }, "host": "desk",

@@ -218,25 +218,6 @@ fn a_bundle_that_is_packed_again_gets_pseudonyms_too() {
 }
 
 #[test]
-fn the_commands_for_an_administrator_have_the_real_names() {
-    let site = site_with_names();
-    site.tool(
-        "journalctl",
-        "echo 'Hint: You are currently not seeing messages from other users and the system.' >&2",
-    );
-    let collection = site.collect_at(
-        "https://db-7:2379",
-        &["--interval", "0s", "--redact", "ips,hosts,names", "--unit", "etcd-db-7"],
-    );
-    assert!(
-        collection.stdout.contains("sudo journalctl") && collection.stdout.contains("etcd-db-7"),
-        "{}",
-        collection.describe()
-    );
-    assert!(!site.manifest().to_string().contains("db-7"));
-}
-
-#[test]
 fn dropped_files_are_omitted_and_recorded_in_the_manifest() {
     let site = site_with_names();
     let run = site.collect(&["--interval", "0s", "--drop", "journal/*", "--drop", "mounts.txt"]);

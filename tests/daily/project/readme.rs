@@ -39,9 +39,9 @@ fn sample_report(words: &Words) -> String {
 /// Returns the calls of the program in a page's console blocks, tables and sentences.
 fn commands(page: &str) -> Vec<&str> {
     let typed = page.lines().filter_map(|line| line.strip_prefix("$ "));
-    let typed = typed.map(|line| line.trim_start_matches("sudo "));
     let quoted = page.lines().flat_map(|line| line.split('`').skip(1).step_by(2));
-    typed.chain(quoted).filter(|command| command.starts_with("etcd-triage ")).collect()
+    let all = typed.chain(quoted).map(|line| line.trim_start_matches("sudo "));
+    all.filter(|command| command.starts_with("etcd-triage ")).collect()
 }
 
 fn parse(command: &str) -> Result<(), clap::Error> {

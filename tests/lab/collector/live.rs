@@ -298,7 +298,7 @@ fn collect_by_shell(node: &Node, before: &str) -> (String, Vec<u8>) {
 
 #[test]
 #[ignore = "needs root; tests/run runs it"]
-fn without_root_etcd_is_still_queried_and_sudo_commands_are_suggested() {
+fn without_root_etcd_is_still_queried_and_a_collection_as_root_is_suggested() {
     let cluster = Cluster::start(Plan::of("3.5.30"), &mut Dice::new(26));
     cluster.await_all();
     let node = &cluster.members[0].node;
@@ -312,7 +312,7 @@ fn without_root_etcd_is_still_queried_and_sudo_commands_are_suggested() {
         "{transcript}"
     );
     assert_eq!(state(&manifest, "host/data-dir.txt"), "denied", "{transcript}");
-    assert!(transcript.contains("\n  sudo ls -lAR --full-time "), "{transcript}");
+    assert!(transcript.contains("etcd-triage collect --interval 0s"), "{transcript}");
     assert_eq!(analyze_isolated(&bundle).0["verdict"]["primary"], "healthy", "{transcript}");
 }
 
