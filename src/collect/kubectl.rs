@@ -14,6 +14,7 @@ use super::{
     Site, Stop,
     process::{Ended, Program, Sink, run},
 };
+use crate::redact::Withheld;
 
 /// The namespace and label selector of etcd pods in kubeadm and in OpenShift.
 const DEFAULT_SELECTORS: &[(&str, &str)] =
@@ -49,6 +50,8 @@ pub struct Pod {
     flags: BTreeMap<String, String>,
     /// The names of the variables of the container in which etcdctl runs.
     variables: Vec<String>,
+    /// The arguments and variables of its containers that may be secrets.
+    withheld: Withheld,
     was_restarted: bool,
 }
 
@@ -142,6 +145,7 @@ impl Pods {
             etcdctl_container: None,
             flags: flags.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
             variables: Vec::new(),
+            withheld: Withheld::default(),
             was_restarted: true,
         }]
     }

@@ -262,7 +262,7 @@ pub fn collect(
     };
     row::make_paths_unique(&mut manifest.rows);
     let at = u64::try_from(now().as_second()).unwrap_or_default();
-    let redactor = RefCell::new(Redactor::new(&row::random_bytes(32)));
+    let redactor = RefCell::new(Redactor::new(&row::random_bytes(32)).withholding(&plan.withheld));
     manifest.found = manifest.found.iter().map(|line| redact_text(&redactor, line)).collect();
     for row in &mut manifest.rows {
         let known = row.argv.iter().filter(|word| *word != plan::table::AT_REVISION);

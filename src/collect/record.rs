@@ -20,7 +20,7 @@ use sha2::{Digest, Sha256};
 
 use super::{
     Step,
-    allowlist::AnswerFilter,
+    allowlist::{AnswerFilter, may_repeat_settings},
     client_errors::client_error,
     job_runs::job_run,
     newest_first::NewestFirst,
@@ -85,6 +85,8 @@ pub(super) struct Recorder<'a> {
     is_figures: bool,
     /// Whether the file is a recording.
     is_recording: bool,
+    /// Whether the values that were withheld from etcd's settings are removed.
+    may_repeat_settings: bool,
     /// Whether the lines are reduced to the runs of jobs.
     is_job_runs: bool,
     /// Whether the lines are reduced to the errors of services about etcd.
@@ -139,6 +141,7 @@ impl<'a> Recorder<'a> {
             is_vars: is_vars_file(&path),
             is_figures: is_figures_file(&path),
             is_recording: is_recording_file(&path),
+            may_repeat_settings: may_repeat_settings(&path) && !is_figures_file(&path),
             path,
             keep,
             redactor,
@@ -223,6 +226,7 @@ impl<'a> Recorder<'a> {
             } else {
                 redactor.line(&known)
             };
+            drop(redactor);
             self.keep_line(&clean, newline)
         };
         line.clear();
@@ -239,6 +243,14 @@ impl<'a> Recorder<'a> {
         let is_landmark =
             || self.landmarks.is_some_and(|landmarks| landmarks.may_be_landmark(line));
         (is_sought || has_word()) && (!matches!(self.keep, Keep::Landmarks(_)) || is_landmark())
+    }
+
+    fn without_withheld<'l>(&self, line: &'l [u8]) -> Cow<'l, [u8]> {
+        if self.may_repeat_settings {
+            self.redactor.borrow_mut().without_withheld(line)
+        } else {
+            Cow::Borrowed(line)
+        }
     }
 
     fn append_to_head(&mut self, line: &[u8]) {
@@ -269,6 +281,7 @@ impl<'a> Recorder<'a> {
         if !self.is_wanted(line) {
             return Ok(());
         }
+        let line = &*self.without_withheld(line);
         self.append_to_head(line);
         let size = line.len() as u64 + u64::from(newline);
         match self.keep {
@@ -328,6 +341,7 @@ impl<'a> Recorder<'a> {
         }
         held.for_each_oldest_first(|line| {
             let clean = self.redactor.borrow_mut().line(line).into_owned();
+            let clean = self.without_withheld(&clean);
             self.write(&clean, true)
         })?;
         self.redactor.borrow_mut().start_file();

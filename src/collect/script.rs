@@ -29,7 +29,7 @@ use crate::{
         failed_checks::{FAILED_CHECKS, REFUSALS},
     },
     catalog::{application_errors, messages::Landmarks},
-    redact::{COMMANDS, SETTINGS},
+    redact::{COMMANDS, SETTINGS, vocabulary_lines},
 };
 
 /// The parts of the script: header, redaction, small helpers, running and recording rows, finding
@@ -38,6 +38,7 @@ const TEMPLATES: &[&str] = &[
     include_str!("script/head.sh"),
     include_str!("script/secrets.sh"),
     include_str!("script/allowlist.sh"),
+    include_str!("script/withheld.sh"),
     include_str!("script/small.sh"),
     include_str!("script/rows.sh"),
     include_str!("script/sharing.sh"),
@@ -54,6 +55,7 @@ const TEMPLATES: &[&str] = &[
     include_str!("script/jobs.sh"),
     include_str!("script/etcdctl.sh"),
     include_str!("script/plan.sh"),
+    include_str!("script/end.sh"),
 ];
 
 /// The line width for word lists in the script.
@@ -226,6 +228,10 @@ fn times(options: &Options) -> Vec<(&'static str, String)> {
 fn of_setup() -> Vec<(&'static str, String)> {
     vec![
         ("ALLOWLISTS", allowlist::LISTS.to_owned()),
+        ("MEASUREMENTS", allowlist::list("measurements").join(" | ")),
+        ("MIN_WITHHELD", allowlist::MIN_WITHHELD_BYTES.to_string()),
+        ("VOCABULARY", vocabulary_lines().collect::<Vec<_>>().join("\n")),
+        ("ROLES_WITH_SETTINGS", setup::withheld::ROLES_WITH_SETTINGS.join("|")),
         ("MOST_FILE_BYTES", site::MAX_FILE_BYTES.to_string()),
         ("LOAD_PATH", setup::units::LOAD_PATH.join(" ")),
         ("POD_UNITS", setup::POD_UNITS.join(" ")),

@@ -238,7 +238,7 @@ fn is_address(word: &str) -> bool {
 
 /// Returns the end of the message that contains `at`, excluding the escaped newline that Docker's
 /// log driver adds.
-fn message_end(line: &[u8], at: usize) -> usize {
+pub(super) fn message_end(line: &[u8], at: usize) -> usize {
     let text = part(line, at..shape::text_end(line, at)).trim_ascii_end();
     let newline = text.strip_suffix(b"n").filter(|text| text.ends_with(b"\\"));
     let slashes = newline.map_or(0, |text| text.iter().rev().take_while(|b| **b == b'\\').count());

@@ -22,8 +22,10 @@ mod recording;
 mod secrets;
 mod shape;
 mod split;
+mod systemd;
 mod tokens;
 mod vars;
+mod withheld;
 
 #[cfg(test)]
 mod tests;
@@ -40,12 +42,14 @@ pub use detect::detect_secret;
 pub use figures::detect_secret_in_figure;
 pub(crate) use figures::is_figures_file;
 pub use masks::{Hide, MapError, Masks};
+pub(crate) use masks::{is_in_vocabulary, vocabulary_lines};
 use pem::OpenBlock;
 use pending::Pending;
 pub use recording::detect_secret_in_recording;
 pub(crate) use recording::is_recording_file;
 use split::{PartialLines, Piece};
 pub(crate) use vars::{filter_vars, is_vars_file};
+pub use withheld::Withheld;
 
 /// A redacted line is scanned again until nothing changes, at most this many times. Only contrived
 /// lines need more.
@@ -105,6 +109,8 @@ enum Trigger {
     Arguments,
     Ignored,
     UnknownKey,
+    InvalidAssignment,
+    UnitMessage,
     Audited,
 }
 
@@ -267,6 +273,8 @@ const TRIGGERS: &[(&str, Trigger)] = &[
     ("unknown key name '", Trigger::UnknownKey),
     ("unknown key '", Trigger::UnknownKey),
     ("unknown lvalue '", Trigger::UnknownKey),
+    ("invalid environment assignment '", Trigger::InvalidAssignment),
+    ("/systemd/", Trigger::UnitMessage),
     ("proctitle=", Trigger::Audited),
     (" cmd=", Trigger::Audited),
     ("type=1309 ", Trigger::Audited),
@@ -316,6 +324,7 @@ pub struct Redactor {
     open_pem: Option<OpenBlock>,
     pending: Option<Pending>,
     partial_lines: PartialLines,
+    withheld: withheld::Search,
 }
 
 impl Redactor {
@@ -328,12 +337,14 @@ impl Redactor {
             open_pem: None,
             pending: None,
             partial_lines: PartialLines::default(),
+            withheld: withheld::Search::default(),
         }
     }
 
-    /// Returns a redactor for another text, which gives the same pseudonyms.
+    /// Returns a redactor for another text, which gives the same pseudonyms and withholds the same
+    /// texts.
     pub fn with_same_salt(&self) -> Self {
-        Self::new(&self.salt)
+        Self { withheld: self.withheld.clone(), ..Self::new(&self.salt) }
     }
 
     /// Redacts a line given without its newline, and borrows it if nothing changes. All other bytes
@@ -430,8 +441,13 @@ impl Redactor {
         let mut at = from;
         let mut names_a_secret = false;
         while let Some((trigger, found)) = next_trigger(cut.line, at) {
-            names_a_secret |=
-                matches!(trigger, Trigger::Password | Trigger::Token | Trigger::SecretName);
+            names_a_secret |= matches!(
+                trigger,
+                Trigger::Password
+                    | Trigger::Token
+                    | Trigger::SecretName
+                    | Trigger::InvalidAssignment
+            );
             let after = self.handle_trigger(cut, trigger, &found);
             // A trigger that matched nothing may overlap the start of another one.
             at = after.unwrap_or(0).max(found.start + 1);
@@ -500,6 +516,8 @@ impl Redactor {
             Trigger::Arguments => echoed::arguments(cut, found),
             Trigger::Ignored => echoed::ignored(cut, found),
             Trigger::UnknownKey => echoed::unknown_key(cut, found),
+            Trigger::InvalidAssignment => systemd::assignment(cut, found),
+            Trigger::UnitMessage => systemd::unit_message(cut, found),
             Trigger::Audited => commands::audit_record(cut, found),
             Trigger::PemEncoded => pem::encoded(cut, found),
             Trigger::KeyData => pem::key_data(cut, found),

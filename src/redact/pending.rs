@@ -5,6 +5,7 @@ use super::{
     cut::{Cut, Kind},
     secrets,
     shape::{self, part, rest, skip},
+    systemd,
 };
 
 /// The form of the secret expected on the next line.
@@ -16,6 +17,8 @@ pub(super) enum Pending {
     Value,
     /// A YAML block: all lines indented by at least this many blanks.
     Block(usize),
+    /// The further lines of an assignment that systemd refused.
+    Assignment,
 }
 
 /// Returns the secret to expect next if this line ends with a secret's name: `- --password`,
@@ -23,6 +26,9 @@ pub(super) enum Pending {
 pub(super) fn expected_after(line: &[u8]) -> Option<Pending> {
     if let Some(block) = block(line) {
         return Some(block);
+    }
+    if systemd::has_open_assignment(line) {
+        return Some(Pending::Assignment);
     }
     let is_continued = line.trim_ascii_end().ends_with(b"\\");
     let text = line.trim_ascii();
@@ -58,8 +64,11 @@ fn block(line: &[u8]) -> Option<Pending> {
     secrets::is_secret_name(rest(text, text.len() - name)).then_some(Pending::Block(blanks + 1))
 }
 
-/// Returns `pending` if it is a YAML block that may continue after this line.
+/// Returns `pending` if it is a YAML block or an assignment that may continue after this line.
 pub(super) fn continued(line: &[u8], pending: Pending) -> Option<Pending> {
+    if pending == Pending::Assignment {
+        return systemd::continues_assignment(line).then_some(pending);
+    }
     let Pending::Block(least) = pending else { return None };
     (line.trim_ascii().is_empty() || skip(line, 0, shape::is_blank) >= least).then_some(pending)
 }
@@ -73,6 +82,7 @@ pub(super) fn take(cut: &mut Cut<'_, '_>, pending: Pending) -> usize {
             let end = line.trim_ascii_end().len();
             if at < least || end <= at { 0 } else { cut.remove(at..end, Kind::Password) }
         }
+        Pending::Assignment => systemd::further_line(cut).unwrap_or(0),
         Pending::Value => {
             let at = skip(line, at, |b| b == b'"' || b == b'\'');
             if !rest(line, at).starts_with(b"value") {

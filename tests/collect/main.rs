@@ -27,6 +27,7 @@ mod secrets;
 #[path = "../support/site.rs"]
 mod site;
 mod ssh;
+mod withheld;
 
 use std::{fs, io::Read, os::unix::fs::PermissionsExt};
 

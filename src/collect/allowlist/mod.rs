@@ -4,15 +4,20 @@
 //! Nothing is interpreted here. `script/allowlist.sh` does the same, function by function.
 
 mod answers;
+mod harmless;
 #[cfg(test)]
 mod tests;
 mod units;
+mod withheld;
+#[cfg(test)]
+mod withheld_tests;
 mod words;
 mod yaml;
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
 pub(super) use answers::AnswerFilter;
+pub(super) use withheld::{MIN_WITHHELD_BYTES, SettingWords, may_repeat_settings};
 pub(super) use words::Words;
 
 /// The lists, each below its name in brackets.

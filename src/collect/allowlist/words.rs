@@ -158,12 +158,12 @@ fn is_flag(word: &str) -> bool {
     word.starts_with('-') && starts_with_letter
 }
 
-fn is_variable(word: &str) -> bool {
+pub(super) fn is_variable(word: &str) -> bool {
     is_name(word, "_") && !word.contains(|c: char| c.is_ascii_lowercase())
 }
 
 /// Whether the text before a `=` is a name, rather than a secret that ends with base64's padding.
-fn shows_name(name: &str, value: &str) -> bool {
+pub(super) fn shows_name(name: &str, value: &str) -> bool {
     let is_setting_like = is_name(name, "-_") && name.contains('-');
     let has_value = !value.is_empty() && !value.starts_with('=');
     (is_setting_like || is_variable(name)) && (has_value || name.starts_with("--"))

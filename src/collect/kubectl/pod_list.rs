@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use super::Pod;
+use crate::{collect::allowlist::SettingWords, redact::Withheld};
 
 /// The maximum number of pods to query. An etcd cluster has about five.
 const MAX_PODS: usize = 20;
@@ -62,6 +63,7 @@ struct ContainerSpec {
 #[serde(default)]
 struct Variable {
     name: String,
+    value: String,
 }
 
 #[derive(Default, Deserialize)]
@@ -133,6 +135,7 @@ pub(super) fn parse_pod_list(list: &[u8], namespace: &str) -> Vec<Pod> {
                 .iter()
                 .any(|status| status.name == container.name && status.restart_count > 0);
             Some(Pod {
+                withheld: withheld(&item),
                 namespace: namespace.to_owned(),
                 name: item.metadata.name,
                 node,
@@ -149,6 +152,18 @@ pub(super) fn parse_pod_list(list: &[u8], namespace: &str) -> Vec<Pod> {
             })
         });
     pods.take(MAX_PODS).collect()
+}
+
+/// Returns the values in a pod's settings that its log and its description must not repeat.
+fn withheld(pod: &Item) -> Withheld {
+    let mut words = SettingWords::default();
+    words.keep(&format!("{} {}", pod.metadata.name, pod.spec.node_name));
+    for container in &pod.spec.containers {
+        words.keep(&container.name);
+        container.command.iter().chain(&container.args).for_each(|word| words.read(word));
+        container.env.iter().for_each(|it| words.read(&format!("{}={}", it.name, it.value)));
+    }
+    words.withheld()
 }
 
 /// Whether `name` is a safe Kubernetes object name.

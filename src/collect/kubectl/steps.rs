@@ -92,6 +92,7 @@ impl Plan {
         // Move all second samples to the end. Otherwise those of the pods would directly follow
         // their first samples.
         self.steps.sort_by_key(|step| step.when == When::AfterInterval);
+        pods.iter().for_each(|pod| self.withheld.merge(&pod.withheld));
         self.found.push(found);
     }
 }

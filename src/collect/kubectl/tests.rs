@@ -124,3 +124,18 @@ fn a_flag_is_left_out_if_the_pod_sets_its_variable() {
     let line = argv.join(" ");
     assert!(line.contains("etcdctl --cert=") && !line.contains("--endpoints"), "{line}");
 }
+
+#[test]
+fn the_log_and_the_description_of_a_pod_lose_the_secrets_of_its_settings() {
+    let list = r#"{"items":[{"metadata":{"name":"etcd-a"},"spec":{"containers":[{"name":"etcd",
+        "args":["--name","ledger-east","--pin","hush0815"],
+        "env":[{"name":"HOOK","value":"hush4711"}]}]}}]}"#;
+    let root = crate::collect::site::made_up::host(&[], &[]);
+    let (site, pods) =
+        (Site::inspect_root(root.path(), None), parse_pod_list(list.as_bytes(), "x"));
+    let mut plan = crate::collect::Plan::default();
+    plan.add_pods(&site, &pods, String::new(), &Options::default());
+    let mut redactor = crate::redact::Redactor::new(b"").withholding(&plan.withheld);
+    let left = redactor.without_withheld(b"ledger-east: hush0815 HOOK: hush4711");
+    assert_eq!(&*left, b"ledger-east: [value removed] HOOK: [value removed]");
+}

@@ -22,6 +22,7 @@ use super::{
     site::{Data, Found, Site, setup::Setup},
     window::Window,
 };
+use crate::redact::Withheld;
 use connection::Connection;
 use host::Host;
 pub(in crate::collect) use host::{
@@ -192,6 +193,8 @@ pub struct Plan {
     pub instances: Vec<String>,
     /// The sources from which the other members are found.
     pub others: OtherMembers,
+    /// The values that were left out of etcd's settings, and that no other output may repeat.
+    pub withheld: Withheld,
 }
 
 impl Plan {
@@ -284,7 +287,8 @@ impl Plan {
             own_logs,
             api_server: site.api_server(),
         };
-        Self { steps: table::steps(options, &host), found, instances, others: members }
+        let steps = table::steps(options, &host);
+        Self { steps, found, instances, others: members, withheld: host.setup.withheld }
     }
 }
 

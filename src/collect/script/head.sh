@@ -14,6 +14,7 @@
 # Reads: the /proc files and log files listed in the plan, and etcd's configuration files to find etcd. From the logs of other programs
 #   it keeps only lines about etcd, those of the kernel and systemd, an API server's starts and fatal errors, and Patroni's decisions.
 #   Of etcd's unit, variables, manifest, container and mounts it keeps only the values whose names are listed in section 2.
+#   The other values are also removed from logs and process lists, unless they are short, ordinary words, paths or addresses.
 #   If `etcd-triage watch` has recorded this host, it copies those recordings.
 #   Of the runs of cron and systemd it keeps the time and the name of the program or unit, never the arguments.
 #   Of the errors of other services about etcd it keeps the time, the unit and a fixed text, never the message.

@@ -449,7 +449,7 @@ choose_place() {
 listen() { while read -r word; do if [ "$word" = stop ]; then kill -TERM $$; fi; done; }
 
 main() {
-  listener='' denial='' refused=0 asked_for_version=0 login_refused='' login_wanted='' has_users=''
+  listener='' withheld_words='' denial='' refused=0 asked_for_version=0 login_refused='' login_wanted='' has_users=''
   dry='' target='' stop='' dog='' packed='' help='' help_only='' unread_files='' missing=0 journal_errors=0 commands=0 all_bytes=0
   server_version='' client_version='' version_name='' largest_db='' has_journal='' has_cron='' slow_ms=0 quick_etcdctl='' quick_metrics='' quick_http=''
   api='' cri_config='' silent=' ' has_healthy='' is_learner='' voters='' looked='' listed='' has_version='' stalled='' answering=' ' refusing=' '
@@ -526,5 +526,3 @@ END
   exit
 }
 
-# This call comes last, so that a truncated copy of the script does nothing.
-main "$@"

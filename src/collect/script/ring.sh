@@ -33,6 +33,7 @@ find_ring() {
 }
 
 # Copies the captures and then the recordings, each newest first, as long as they fit. The recorder has redacted them.
+# A capture holds lines of the journal, and is redacted again because this release may know more secrets.
 pack_ring() {
   find_ring
   its_when=always its_time=@RING_SECONDS@ its_keep=head:$((@RING_BYTES@ / 1024)) path=history/watch how='' member='' nobody=''
@@ -71,7 +72,8 @@ pack_ring_file() {
     [ -d "${out%/*}" ] || mkdir -p "${out%/*}"
     # A power failure leaves zeros in place of lines, and the file would be taken for binary.
     case $1 in *.gz) gzip -dc "$1" ;; *) if [ -f "$1" ] && [ ! -L "$1" ]; then cat "$1"; else gzip -dc "$1.gz"; fi ;; esac 2>/dev/null |
-      head -c @RING_FILE_BYTES@ | tr -s '\000' | tr '\000' '#' >"$out" || unwritable
+      head -c @RING_FILE_BYTES@ | tr -s '\000' | tr '\000' '#' |
+      case $path in *captures*) cleaned "$path" ;; *) cat ;; esac >"$out" || unwritable
     bytes=$(($(wc -c <"$out")))
   fi
   if [ "$left" -le 0 ] || [ "$bytes" -gt "$left" ]; then

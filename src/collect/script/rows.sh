@@ -243,7 +243,7 @@ keep_complaints() {
   # The dot preserves the final newlines.
   complaints=$(head -c @COMPLAINTS@ && echo .)
   [ "$complaints" != . ] || return 0
-  printf '%s' "${complaints%.}" | cut_secrets >"$err"
+  printf '%s' "${complaints%.}" | cleaned "$path.stderr" >"$err"
   cat >/dev/null
 }
 
@@ -367,7 +367,7 @@ with_words() {
 }
 
 counted() {
-  { { tee /dev/fd/4 | case $keep in newest | landmarks) turned | cut_secrets ;; *) cut_secrets ;; esac >&5 || : >"$help/full"; } 4>&1 |
+  { { tee /dev/fd/4 | case $keep in newest | landmarks) turned | cleaned "$path" ;; *) cleaned "$path" ;; esac >&5 || : >"$help/full"; } 4>&1 |
     wc -c >"$help/count"; } 5>&1
 }
 

@@ -7,7 +7,7 @@ use std::{
     process::{Command, Stdio},
 };
 
-use crate::redact::{COMMANDS, Redactor};
+use crate::redact::{COMMANDS, Redactor, SETTINGS};
 
 /// Sample lines, with and without secrets. Every secret contains `hush`.
 const LINES: &str = include_str!("same.txt");
@@ -17,7 +17,8 @@ fn by_script(shell: &[&str], lines: &str) -> String {
     let commands = COMMANDS.split_ascii_whitespace().collect::<Vec<_>>().join("|");
     let script =
         concat!("LC_ALL=C\nexport LC_ALL\n", include_str!("secrets.sh"), "\ncut_secrets\n")
-            .replace("@COMMANDS@", &commands);
+            .replace("@COMMANDS@", &commands)
+            .replace("@SETTINGS@", &SETTINGS.replace('\n', " "));
     let (program, arguments) = shell.split_first().unwrap();
     let mut command = Command::new(program);
     command.args(arguments).args(["-c", &script]).stdin(Stdio::piped()).stdout(Stdio::piped());

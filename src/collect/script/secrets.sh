@@ -318,6 +318,62 @@ function echoed(line,  n, m, s, name, own) {
   return substr(line, n, m) ~ own ? line : substr(line, 1, n - 1) "[value removed]" substr(line, n + m)
 }
 
+# What systemd quotes from an environment file, or from a line of a unit: `/etc/systemd/system/etcd.service:10: REASON: QUOTE`.
+function of_systemd(line,  n, s, i, m, mark) {
+  if (match(line, /nvalid environment assignment \047/)) {
+    n = RSTART + RLENGTH
+    s = message_from(line, n)
+    if (match(s, /.*\047: \//)) s = substr(s, 1, RLENGTH - 4)
+    else in_assignment = 1
+    return without_value(line, n, s)
+  }
+  if (line ~ /^\// || !match(line, /\/systemd\/[^ ]*:[0-9]+[]:] /)) return line
+  n = RSTART + RLENGTH
+  s = message_from(line, n)
+  if (s ~ /^(Unknown (key|lvalue|section)|Missing \047=\047|Executable ")/) return line
+  if (!match(s, / (\047|\\?")|: |specifiers [io]n |or assignment /)) return line
+  i = substr(s, RSTART, 1) == " " ? RSTART : RSTART + RLENGTH - 1
+  s = substr(s, i + 1)
+  if (!match(s, /^(\047|\\?")/)) return without_value(line, n + i, s)
+  mark = substr(s, 1, RLENGTH)
+  s = substr(s, RLENGTH + 1)
+  for (m = length(s); m > 0 && substr(s, m, length(mark)) != mark; m--) continue
+  return without_value(line, n + i + length(mark), m ? substr(s, 1, m - 1) : s)
+}
+function message_from(line, n,  s) {
+  s = substr(line, n)
+  return substr(line, 1, n) ~ /[{]"/ && match(s, /[^\\]"([],:}]|$)/) ? substr(s, 1, RSTART) : s
+}
+
+# systemd logs each further line of an assignment on its own. A long one is cut off, and then the start of the unit follows.
+function further_line(line,  n, s) {
+  in_assignment = 0
+  if (!match(line, /systemd(\[1\])?: /)) return line
+  n = RSTART + RLENGTH
+  s = substr(line, n)
+  if (s ~ /^Start(ing|ed) |[.]service: /) return line
+  in_assignment = !match(s, /.*\047: \//)
+  if (!in_assignment) s = substr(s, 1, RLENGTH - 4)
+  return s == "" ? line : substr(line, 1, n - 1) "[value removed]" substr(line, n + length(s))
+}
+
+# Removes the quote s at place n, apart from the name of its variable and a harmless value.
+function without_value(line, n, s,  name) {
+  name = ""
+  if (s ~ /^(export [A-Za-z0-9_.-]+=|[A-Z0-9_.-]+=[^=])/) {
+    name = substr(s, 1, index(s, "=") - 1)
+    n += length(name) + 1
+    s = substr(s, length(name) + 2)
+    sub(/^export /, "", name)
+  }
+  if (s ~ /^(true|false|[0-9][0-9]?[0-9]?[A-Za-z%]?[A-Za-z%]?|\/[a-z0-9\/_.-]*)?$/ || s ~ /^\[[a-z ]* removed\]/) return line
+  if (name !~ /^ETCD_(DISCOVERY|AUTH_TOKEN$)/ && s !~ /[ \t@;]/ && sub(/^ETCD_(EXPERIMENTAL_)?(PEER_)?/, "", name)) {
+    gsub(/_/, "-", name)
+    if (index(" @SETTINGS@ ", " " tolower(name) " ")) return line
+  }
+  return substr(line, 1, n - 1) "[value removed]" substr(line, n + length(s))
+}
+
 # A line with a mark from a place on, up to the end of the text of JSON that it stands in.
 function without_rest(line, n,  s, m) {
   s = substr(line, n)
@@ -488,6 +544,8 @@ rare { $0 = in_rare($0) }
 next_goes || within { match($0, /^[ \t]*/)
   if (next_goes || RLENGTH >= within) { print "[line removed: it follows the name of a secret]"; next_goes = 0; next }
   within = 0 }
+in_assignment { $0 = further_line($0) }
+/\/systemd\/|nvalid environment assignment / { $0 = of_systemd($0) }
 !/[Kk]ey|range_|[Vv]al|[Pp]ass|PASS|[Pp]wd|PWD|[Ss]ecret|SECRET|[Tt]oken|TOKEN|API|cause|Path/ { print; next }
 /[Pp]ass|PASS|[Pp]wd|PWD|[Ss]ecret|SECRET|[Tt]oken|TOKEN|[Aa][Pp][Ii].?[Kk]/ { next_goes = goes_on($0) }
 /[Tt]oken[=: ]|TOKEN[=: ]|[Aa][Pp][Ii][-_]?[Kk][Ee][Yy][=: ]/ { $0 = in_words($0) }

@@ -270,6 +270,25 @@ inspect() {
   api='' cri_config=''
 }
 
+# Prints the arguments and variables in the records of Docker or Podman, one on each line.
+container_settings() {
+  case $run_engine in
+    docker) set -- "$(matching "@DOCKER_CONTAINERS@/$run_container*" | tail -n 1)/config.v2.json" Args Env ;;
+    podman) set -- "$(matching "@PODMAN_CONTAINERS@/$run_container*" | tail -n 1)/userdata/config.json" args env ;;
+    *) return ;;
+  esac
+  { strings_in "$2" <"$root$1" && strings_in "$3" <"$root$1"; } | awk '{ gsub(/\\\\/, "\001"); gsub(/\\n/, "\n"); gsub(/\\t/, " "); gsub(/\\"/, "\"")
+    gsub(/\\u0026/, "\\&"); gsub(/\\u003c/, "<"); gsub(/\\u003e/, ">"); print }' | tr '\001' '\134'
+}
+
+# Prints all of etcd's settings, with their secrets: those of its files, its process and its container.
+all_settings() {
+  grep -E "^(@ROLES_WITH_SETTINGS@)$tab" "$help/setup" | texts
+  if [ -z "$embedded" ]; then tr '\n\000' ' \n' <"$root/proc/$first_pid/environ" && echo; fi
+  if [ -n "$first_pid" ]; then tr '\000' '\n' <"$root/proc/$first_pid/cmdline" && echo; fi
+  if [ -n "$run_container" ]; then container_settings; fi
+}
+
 # Sets the variables for the rows about how etcd is run.
 # shellcheck disable=SC2034 # the rows use them
 find_setup() {
@@ -291,6 +310,7 @@ find_setup() {
   } >>"$help/setup"
   # The environment goes through a pipe, so that its secrets are never on a disk.
   definition_lines=$(tr '\n\000' ' \n' <"$root/proc/$first_pid/environ" | only_allowed_lines "$help/setup")
+  withheld_words=$(all_settings | withheld_texts "$host_name$newline$definition_lines")
   definition_files=$(awk -F "$tab" '$5 != "-" { printf "%s%s", between, $4; between = FS }' "$help/setup")
   case ${is_pod:-$run_engine} in
     yes) set -- @POD_UNITS@ ;;

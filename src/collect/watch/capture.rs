@@ -19,6 +19,7 @@ use super::{
 use crate::{
     collect::{NICENESS, ring::Ring},
     recording::{Trigger, Triggers},
+    redact::Redactor,
     text::escape,
 };
 
@@ -54,6 +55,8 @@ struct Capture {
 enum Task {
     /// Run these commands, and keep their output for the next capture.
     Run(Vec<Command>),
+    /// Add the journal since this time. The member's settings are read here, since that may hang.
+    ReadJournal(Box<Member>, i64),
     Store(Box<Capture>),
 }
 
@@ -93,6 +96,9 @@ impl Captures {
             for task in received {
                 match task {
                     Task::Run(all) => all.iter().for_each(|it| run(commands, it, &mut outputs)),
+                    Task::ReadJournal(member, since_ms) => {
+                        outputs.push_str(&journal(commands, &member, since_ms));
+                    }
                     Task::Store(capture) => {
                         let text = capture.text(&std::mem::take(&mut outputs));
                         ring.add_capture(capture.at_ms, capture.severity, text);
@@ -123,7 +129,7 @@ impl Captures {
         capture.add(moment);
         if capture.samples > SAMPLES_AROUND_TRIGGER {
             let since_ms = capture.at_ms.saturating_sub(60_000);
-            let _ = self.tasks.send(Task::Run(member.journal_commands(since_ms)));
+            let _ = self.tasks.send(Task::ReadJournal(Box::new(member.clone()), since_ms));
             self.store();
         }
     }
@@ -189,6 +195,15 @@ fn label(program: &str, unit: Option<&str>) -> String {
     format!("{}{unit}", escape(program))
 }
 
+/// Returns the journal without the values that are withheld from the member's settings. They may
+/// have changed by the time a bundle is made, and the ring must not store them.
+fn journal(commands: &Commands, member: &Member, since_ms: i64) -> String {
+    let mut text = String::new();
+    member.journal_commands(since_ms).iter().for_each(|it| run(commands, it, &mut text));
+    let mut redactor = Redactor::new(&[]).withholding(&member.withheld());
+    String::from_utf8_lossy(&redactor.without_withheld(text.as_bytes())).into_owned()
+}
+
 fn run(commands: &Commands, command: &Command, text: &mut String) {
     if commands.stop.is_requested() {
         return;
@@ -199,5 +214,30 @@ fn run(commands: &Commands, command: &Command, text: &mut String) {
     text.extend(ran.output.split_inclusive('\n').filter(|line| line.ends_with('\n')));
     if ran.code != Some(0) && ran.output.is_empty() {
         let _ = writeln!(text, "{}", ran.error);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+    use crate::collect::{Options, Site, Stop, site::made_up::host};
+
+    #[test]
+    fn the_journal_of_a_capture_has_no_value_that_is_withheld_from_the_settings() {
+        let unit = "[Service]\nExecStartPre=/opt/unlock hush4711\n\
+                    ExecStart=/usr/bin/etcd --listen-client-urls=http://127.0.0.1:2379\n";
+        // This journalctl prints its arguments, one of which is the folder of the journal.
+        let files =
+            [("/etc/systemd/system/etcd.service", unit), ("/usr/bin/journalctl", "-> /bin/echo")];
+        let root = host(&["curl"], &files);
+        let options = Options { journal: Some("got hush4711".to_owned()), ..Options::default() };
+        let member = Member::find(&Site::inspect_root(root.path(), None), &options, true).unwrap();
+        let commands =
+            Commands { env: BTreeMap::new(), stop: Stop::within(Duration::from_secs(60)) };
+        let text = journal(&commands, &member, 0);
+        assert!(!text.contains("hush") && text.contains("\n--no-pager"), "{text}");
+        assert!(text.contains("got [value removed] --unit=etcd"), "{text}");
     }
 }

@@ -2,9 +2,12 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use crate::collect::{
-    Options, Plan, Site, StepAction,
-    other_members::{host_of, is_loopback, port_of},
+use crate::{
+    collect::{
+        Options, Plan, Site, StepAction,
+        other_members::{host_of, is_loopback, port_of},
+    },
+    redact::Withheld,
 };
 
 /// The time limit of a request after one timed out. A request that waits is answered the moment
@@ -127,6 +130,11 @@ impl Member {
             self.command(words.into_iter().chain(folder.as_deref()).chain([which.as_str()]))
         };
         matches.chain(["_TRANSPORT=kernel".to_owned()]).filter_map(command).collect()
+    }
+
+    /// Reads the member's settings, and returns the values that its journal must not repeat.
+    pub(super) fn withheld(&self) -> Withheld {
+        self.site.setup(None, &self.options.units).withheld
     }
 
     fn command<'w>(&self, words: impl Iterator<Item = &'w str>) -> Option<Command> {

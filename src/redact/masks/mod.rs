@@ -38,6 +38,7 @@ use jobs::JobNames;
 use places::NameKind;
 use replace::{apply_replacements, number};
 use site_words::SiteWords;
+pub(crate) use vocabulary::{is_in_vocabulary, vocabulary_lines};
 
 /// The maximum number of hosts, of domains and of members that get a pseudonym. Further names stay
 /// unmasked; no cluster has that many.

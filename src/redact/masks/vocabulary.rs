@@ -11,10 +11,19 @@ const MIN_STAFF_DIGITS: usize = 5;
 /// The two letters before the number of a device, a distribution's release or an algorithm.
 const NUMBERED: &str = "br dm el es gb hs ky lv md oe pg ps rc rs sp vg";
 
-static WORDS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
-    let lines = include_str!("vocabulary.txt").lines().filter(|line| !line.starts_with('#'));
-    lines.flat_map(str::split_ascii_whitespace).collect()
-});
+static WORDS: LazyLock<BTreeSet<&str>> =
+    LazyLock::new(|| vocabulary_lines().flat_map(str::split_ascii_whitespace).collect());
+
+/// Yields the lines of the vocabulary, each with several words.
+pub(crate) fn vocabulary_lines() -> impl Iterator<Item = &'static str> {
+    let lines = include_str!("vocabulary.txt").lines();
+    lines.filter(|line| !line.is_empty() && !line.starts_with('#'))
+}
+
+/// Whether the vocabulary has a word, which is given in lower case.
+pub(crate) fn is_in_vocabulary(word: &str) -> bool {
+    WORDS.contains(word)
+}
 
 /// Whether a run of letters and digits says nothing about the site.
 pub(super) fn is_ordinary(word: &str) -> bool {

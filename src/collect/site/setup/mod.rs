@@ -6,11 +6,15 @@ mod listing;
 pub(in crate::collect) mod pods;
 pub(in crate::collect) mod rancher;
 pub(in crate::collect) mod units;
+pub(in crate::collect) mod withheld;
 
 use std::{collections::BTreeSet, path::Path};
 
 use super::{Container, Engine, Place, Site, definitions::with_ending, files, instance::RANCHER};
-use crate::collect::allowlist::{Syntax, fits};
+use crate::{
+    collect::allowlist::{Syntax, fits},
+    redact::Withheld,
+};
 use listing::File;
 
 /// The units that a static pod may depend on.
@@ -22,6 +26,8 @@ pub(in crate::collect) const POD_UNITS: &[&str] =
 pub(in crate::collect) struct Setup {
     /// The lines of `host/definition.txt`.
     pub lines: Vec<String>,
+    /// The values that those lines leave out.
+    pub withheld: Withheld,
     /// The files from which they are taken.
     pub paths: Vec<String>,
     /// The units and mount points to ask systemd about.
@@ -84,8 +90,10 @@ impl Site {
         let starts_docker = inspect.first().is_some_and(|client| self.may_start_docker(client));
         let stored = by.container.as_ref().and_then(|it| self.folder_without_daemon(it));
         let asked = by.unit.iter().cloned().chain(dependencies).chain(points);
+        let lines = listing::lines(&all);
         Setup {
-            lines: listing::lines(&all),
+            withheld: self.withheld(&all, &lines, by.container.as_ref()),
+            lines,
             paths: listing::paths_read(&all),
             units: unique(asked.chain(services.iter().map(|name| with_ending(name)))),
             containers: match &stored {
