@@ -8,7 +8,7 @@ mod setup;
 
 use self::{endpoints::runs_etcdctl, instance::keep_choice, setup::EtcdctlSetup};
 use crate::{
-    diagnosis::{Finding, Gap, Impact, Risk, Step},
+    diagnosis::{Finding, Gap, Impact, Step},
     facts::Facts,
     rules,
     text::Untrusted,
@@ -168,8 +168,7 @@ fn explain_placeholders(
         if explained.iter().any(|known| known == name) {
             continue;
         }
-        // The first page of a report leaves out dangerous steps, and their hints with them.
-        if LOOKED_UP_ONCE.contains(&name) && step.risk != Risk::Dangerous {
+        if LOOKED_UP_ONCE.contains(&name) {
             explained.push(name.to_owned());
         }
         let name = format!("<{name}>");

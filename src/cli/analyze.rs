@@ -236,6 +236,7 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         if let Some(inputs) = named {
             explain::add_inputs_to_explain_commands(&mut diagnosis, &inputs);
         }
+        diagnosis.input.arguments = evidence_arguments(arguments).filter(|_| shows_names);
         let finished = finish(&evidence, diagnosis);
         // The process ends after the report, which frees the evidence faster than dropping it.
         std::mem::forget(evidence);
@@ -286,6 +287,17 @@ pub(super) fn run(arguments: &Arguments, words: &Words, output: &Output) -> Resu
         || exit(&diagnosis, arguments.fail_on),
         |upgrade| upgrade_exit(upgrade.answer),
     ))
+}
+
+/// Returns the arguments on which the findings depend, or `None` if one cannot be pasted safely.
+fn evidence_arguments(arguments: &Arguments) -> Option<String> {
+    let earlier = arguments.before.iter().map(|path| ("--before", path));
+    let table = arguments.knowledge.iter().map(|path| ("--knowledge", path));
+    let mut words = explain::input_words(&arguments.inputs)?;
+    for (flag, path) in earlier.chain(table) {
+        words += &format!(" {flag} {}", explain::input_words(std::slice::from_ref(path))?);
+    }
+    Some(words)
 }
 
 /// Returns the time of `--around`, checked as far as that is possible without the evidence.

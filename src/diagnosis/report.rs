@@ -131,6 +131,9 @@ pub struct InputFacts {
     /// The names of the inputs, for the citations of a text report.
     #[serde(skip)]
     pub names: InputNames,
+    /// The arguments of `analyze` that read the same evidence again, quoted for a shell.
+    #[serde(skip)]
+    pub arguments: Option<String>,
     /// The short forms of the paths that the story cites.
     #[serde(skip)]
     pub short_paths: super::ShortPaths,

@@ -6,8 +6,8 @@ use unicode_width::UnicodeWidthStr;
 use super::{commands, instant::in_sentence, names::lookup_text, wrap};
 use crate::{
     diagnosis::{
-        Code, Confidence, Diagnosis, EpisodeRow, Finding, Gap, Ground, Risk, Severity, State,
-        Status, Step, Unreadable, Weight,
+        Code, Confidence, Diagnosis, EpisodeRow, Finding, Gap, Ground, Severity, State, Status,
+        Step, Unreadable, Weight,
     },
     text::Untrusted,
     words::{AnswerWords, Values, Words, fill, join_list},
@@ -255,35 +255,13 @@ impl<'a> Answer<'a> {
             .collect()
     }
 
-    /// Counts the steps that the first page leaves out because they can destroy data. The repair
-    /// is not complete without them, so the page must say that there are more.
-    pub(super) fn dangerous_steps(&self) -> usize {
-        let steps = self.finding().into_iter().flat_map(|finding| &finding.steps);
-        steps.filter(|step| step.risk == Risk::Dangerous).count()
-    }
-
-    /// Returns the steps for the first page, which excludes any that can destroy data.
-    pub(super) fn steps(&self) -> Vec<&'a Step> {
-        if let Some(around) = &self.diagnosis.around {
-            return around.steps.iter().collect();
-        }
-        let own = self.finding().map_or(&[][..], |f| f.steps.as_slice());
-        let of_episodes = self.step_of_episodes().filter(|step| !own.contains(step));
-        of_episodes.into_iter().chain(own).filter(|step| step.risk != Risk::Dangerous).collect()
-    }
-
-    /// Returns the step for past stalls of a cluster that is healthy now. They need no finding.
-    fn step_of_episodes(&self) -> Option<&'a Step> {
-        let mut rows = self.diagnosis.verdict.episodes.iter();
-        rows.find_map(|row| row.step.as_ref()).filter(|_| self.is_healthy())
-    }
-
     /// Returns the open question whose command takes the place of steps: if there is no verdict, or
     /// a healthy one that is not proved.
     pub(super) fn deciding_question(&self) -> Option<&'a Gap> {
         let verdict = &self.diagnosis.verdict;
-        let is_unproved =
-            self.is_healthy() && verdict.confidence == Confidence::Low && self.steps().is_empty();
+        let is_unproved = self.is_healthy()
+            && verdict.confidence == Confidence::Low
+            && self.all_steps().is_empty();
         self.diagnosis.undecided.first().filter(|_| verdict.primary.is_none() || is_unproved)
     }
 
@@ -386,9 +364,12 @@ impl<'a> Answer<'a> {
             (true, false) => self.question(),
             (false, _) => {
                 // Setting up etcdctl does not count as a step.
-                let first = self.steps().into_iter().find(|step| !step.is_setup);
+                let shown = self.first_steps();
+                let first = shown.iter().find(|step| !step.is_setup);
+                let read_all = || self.language.titles.read_all.to_owned();
                 first
                     .and_then(|step| self.short_step(step, room))
+                    .or_else(|| self.later_steps(shown.len()).map(|_| read_all()))
                     .or_else(|| self.question().filter(|_| !self.has_cause()))
             }
         };

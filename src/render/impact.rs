@@ -72,7 +72,7 @@ impl<'a> Answer<'a> {
             Impact::Unknown | Impact::Degraded => vec![],
             Impact::Outage => Vec::from_iter(is_proved.then_some(words.outage)),
             Impact::DataRisk => {
-                let has_backup = self.steps().iter().any(|step| step.is_backup);
+                let has_backup = self.first_steps().iter().any(|step| step.is_backup);
                 let advice =
                     (!has_backup && self.diagnosis.around.is_none()).then_some(words.copy_first);
                 is_proved.then_some(words.data_risk).into_iter().chain(advice).collect()

@@ -116,12 +116,27 @@ impl Ticket<'_> {
 
     fn steps(&self, out: &mut dyn Write) -> io::Result<()> {
         let text = &self.words.text;
-        let steps = self.answer.steps();
-        if !steps.is_empty() {
+        let steps = self.answer.first_steps();
+        let later = self.answer.later_steps(steps.len());
+        if !steps.is_empty() || later.is_some() {
             writeln!(out, "\n### {}\n", plain(text.do_))?;
         }
-        for (step, n) in steps.into_iter().zip(1_usize..) {
+        if let Some(says) = self.answer.danger_ahead() {
+            writeln!(out, "{}\n", plain(&says))?;
+        }
+        for (step, n) in steps.iter().zip(1_usize..) {
             self.step(out, n, step)?;
+        }
+        if let Some(later) = later {
+            let gap = if steps.is_empty() { "" } else { "\n" };
+            writeln!(out, "{gap}{}{}\n", plain(&later.says), self.words.marks.colon.trim_end())?;
+            fenced(out, "", "sh", &command_lines(&later.command))?;
+            for (says, command) in later.warnings {
+                writeln!(out, "\n{}", self.prose(&says))?;
+                if let Some(command) = command {
+                    fenced(out, "", "sh", &command_lines(command))?;
+                }
+            }
         }
         if let Some(gap) = self.answer.deciding_question() {
             writeln!(

@@ -15,6 +15,7 @@ mod contents;
 mod data_dirs;
 mod evidence_title;
 mod figures;
+mod first_steps;
 mod fsync;
 mod gist;
 mod history;

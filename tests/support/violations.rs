@@ -42,6 +42,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_dialed_ports();
     report.check_certificates();
     report.check_steps();
+    report.check_numbers_of_steps();
     report.check_edits();
     report.check_rhythms();
     report.check_last_line();

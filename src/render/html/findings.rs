@@ -64,9 +64,7 @@ fn detailed(html: &mut Html, report: &Report<'_>, finding: &Finding, follow: &[&
     html.element("<h4>", report.words.evidence, "</h4>\n");
     quotes::of_finding(html, report, finding);
     // The steps of the finding that the verdict names are already in the answer.
-    if !finding.steps.is_empty()
-        && !report.answer.finding().is_some_and(|named| std::ptr::eq(named, finding))
-    {
+    if !finding.steps.is_empty() && !report.answer.is_named(finding) {
         html.element("<h4>", report.text.do_, "</h4>\n<ol class=\"steps\">\n");
         finding.steps.iter().for_each(|step| self::step(html, report, step));
         html.tag("</ol>\n");

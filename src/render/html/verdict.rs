@@ -31,11 +31,8 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     fsync_share(html, report);
     story::happened(html, report);
     possibilities(html, report);
-    let steps = answer.steps();
-    if !steps.is_empty() {
-        html.element("<h2>", report.text.do_, "</h2>\n<ol class=\"steps\">\n");
-        steps.iter().for_each(|step| findings::step(html, report, step));
-        html.tag("</ol>\n");
+    if !answer.all_steps().is_empty() {
+        steps(html, report);
     } else if let Some(gap) = answer.deciding_question() {
         html.element("<h2>", report.text.do_, "</h2>\n<p>")
             .text(gap.how.as_deref().unwrap_or(report.text.ask))
@@ -45,6 +42,28 @@ pub(super) fn section(html: &mut Html, report: &Report<'_>) {
     coming_up(html, report);
     changes(html, report);
     html.tag("</section>\n");
+}
+
+/// Writes the first steps, and the way to the others.
+fn steps(html: &mut Html, report: &Report<'_>) {
+    let answer = &report.answer;
+    html.element("<h2>", report.text.do_, "</h2>\n");
+    if let Some(says) = answer.danger_ahead() {
+        html.element("<p>", &says, "</p>\n");
+    }
+    let steps = answer.first_steps();
+    if !steps.is_empty() {
+        html.tag("<ol class=\"steps\">\n");
+        steps.iter().for_each(|step| findings::step(html, report, step));
+        html.tag("</ol>\n");
+    }
+    let Some(later) = answer.later_steps(steps.len()) else { return };
+    html.tag("<p>").text(&later.says).text(answer.language.marks.colon.trim_end()).tag("</p>");
+    findings::command(html, &later.command);
+    for (says, command) in later.warnings {
+        html.tag("<p>").prose(&says).tag("</p>\n");
+        command.into_iter().for_each(|command| findings::command(html, command));
+    }
 }
 
 /// Writes the causes that fit the symptom, each with the command that decides.

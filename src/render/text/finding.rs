@@ -39,7 +39,22 @@ impl Page<'_> {
         if !notes.is_empty() {
             self.title(out, self.words.text.notes)?;
         }
-        notes.into_iter().try_for_each(|(note, _)| self.in_brief(out, "  ", note))
+        notes.into_iter().try_for_each(|(note, _)| self.in_brief(out, "  ", note))?;
+        // The first page refers to this report for its steps, even if they are those of a note or
+        // of a consequence.
+        let is_told = before.iter().any(|finding| self.answer.is_named(finding));
+        match self.answer.finding().filter(|named| !is_told && !named.steps.is_empty()) {
+            Some(named) => {
+                self.title(out, self.words.text.do_)?;
+                self.steps_of_finding(out, named)
+            }
+            None => Ok(()),
+        }
+    }
+
+    fn steps_of_finding(&self, out: &mut dyn Write, finding: &Finding) -> io::Result<()> {
+        let steps = self.answer.steps_of(finding);
+        steps.into_iter().zip(1..).try_for_each(|(step, n)| self.step(out, n, step))
     }
 
     fn finding(
@@ -66,7 +81,7 @@ impl Page<'_> {
             |same: fn(&Finding, &Finding) -> bool| before.iter().any(|other| same(other, finding));
         if !finding.steps.is_empty() && !was_printed(|a, b| a.steps == b.steps) {
             self.subtitle(out, words.do_)?;
-            finding.steps.iter().zip(1..).try_for_each(|(step, n)| self.step(out, n, step))?;
+            self.steps_of_finding(out, finding)?;
         }
         if !finding.confirm.is_empty() && !was_printed(|a, b| a.confirm == b.confirm) {
             self.subtitle(out, words.settle)?;

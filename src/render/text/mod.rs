@@ -162,8 +162,10 @@ impl<'a> Page<'a> {
     /// Writes the first page. To fit the screen, it first shortens the evidence lines and then
     /// drops steps. Each part is laid out at most once per length.
     fn report(&self, out: &mut dyn Write) -> io::Result<()> {
-        let (all, facts) =
-            (self.answer.steps().len(), lines(self.diagnosis, &self.answer, &self.words.text));
+        let (all, facts) = (
+            self.answer.first_steps().len(),
+            lines(self.diagnosis, &self.answer, &self.words.text),
+        );
         let (mut head, mut questions, mut foot) = (Vec::new(), Vec::new(), Vec::new());
         let (mut summary, mut end) = (Vec::new(), Vec::new());
         self.summary(&mut summary)?;

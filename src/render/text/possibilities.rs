@@ -14,7 +14,7 @@ impl Page<'_> {
         }
         self.title(out, words.possibilities)?;
         writeln!(out)?;
-        let steps = self.answer.steps();
+        let steps = self.answer.first_steps();
         for cause in all {
             let same = steps.iter().take(shown_steps).position(|it| it.command == cause.command);
             if let Some(at) = same.filter(|_| cause.command.is_some()) {

@@ -2,10 +2,10 @@
 
 use std::io::{self, Write};
 
-use super::{BAD, FAINT, HEAD, Page, scale};
+use super::{BAD, HEAD, Page, scale};
 use crate::{
     diagnosis::{Code, Confidence, Risk, Step},
-    render::{commands, instant::in_sentence},
+    render::{commands, first_steps::needs_next_step, instant::in_sentence},
     text::escape,
     words::{Values, fill},
 };
@@ -16,26 +16,25 @@ const MAX_QUESTIONS: usize = 1;
 impl Page<'_> {
     /// Writes the first steps, normally up to `limit` of them.
     pub(super) fn steps(&self, out: &mut dyn Write, limit: usize) -> io::Result<()> {
-        let steps = self.answer.steps();
-        let dangerous = self.answer.dangerous_steps();
-        if steps.is_empty() && dangerous == 0 {
+        if self.answer.all_steps().is_empty() {
             return Ok(());
         }
+        let steps = self.answer.first_steps();
         self.title(out, self.words.text.do_)?;
+        if let Some(says) = self.answer.danger_ahead() {
+            writeln!(out)?;
+            self.item(out, "", &says)?;
+        }
         // A step that sets up etcdctl precedes the command that needs it and does not count towards
         // the limit.
         let is_setup_step = |at: &usize| steps.get(*at).is_some_and(|step| step.is_setup);
         let mut limit = limit + (0..steps.len().min(limit)).filter(is_setup_step).count();
-        // A warning is never cut. The steps before it stay too, because it can refer to them.
+        // Lack of room never cuts a warning. The steps before it stay too, because it can refer to
+        // them.
         limit = limit.max(steps.iter().rposition(|step| step.is_warning).map_or(0, |at| at + 1));
-        // Never end on a risky step: after removing a member, the user must see how to add it
-        // again. A setup step is of no use without the command after it.
-        while limit < steps.len()
-            && limit
-                .checked_sub(1)
-                .and_then(|last| steps.get(last))
-                .is_some_and(|step| step.risk != Risk::None || step.is_setup)
-        {
+        limit = limit.min(steps.len());
+        let last_of = |limit: usize| steps.get(limit.checked_sub(1)?).copied();
+        while limit < steps.len() && last_of(limit).is_some_and(needs_next_step) {
             limit += 1;
         }
         for (step, n) in steps.iter().take(limit).zip(1..) {
@@ -46,10 +45,17 @@ impl Page<'_> {
                 command_line(out, "     ", command)?;
             }
         }
-        let more = steps.len().saturating_sub(limit) + dangerous;
-        if more > 0 {
-            let says = fill(self.words.text.more_steps, &Values::from([("n", more.to_string())]));
-            writeln!(out, "\n{FAINT}{}{FAINT:#}", escape(&says))?;
+        let Some(later) = self.answer.later_steps(limit) else { return Ok(()) };
+        // This line is not wrapped, so that its command can be pasted.
+        let (says, colon) = (escape(&later.says), self.words.marks.colon);
+        writeln!(out, "\n{says}{colon}{HEAD}{}{HEAD:#}", escape(&later.command))?;
+        for (says, command) in later.warnings {
+            writeln!(out)?;
+            self.item(out, "", &says)?;
+            if let Some(command) = command {
+                writeln!(out)?;
+                command_line(out, "     ", command)?;
+            }
         }
         Ok(())
     }

@@ -129,7 +129,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         happened,
         story,
         instances: vec![instance()],
-        input: InputFacts { hosts: vec![untrusted()], ..input },
+        input: InputFacts { hosts: vec![untrusted()], arguments: Some(hostile_text()), ..input },
         verdict: Verdict {
             primary,
             also,

@@ -85,7 +85,7 @@ fn the_first_page_says_that_it_leaves_out_a_restore() {
     let diagnosis = analyze::judge(&damaged_member(1, &[]), &EN);
     etcd_triage::render::text::write(&diagnosis, &EN, 100, &mut page).unwrap();
     let page = String::from_utf8(page).unwrap();
-    assert!(!page.contains("restore-backup") && page.contains("more step"), "{page}");
+    assert!(!page.contains("restore-backup") && page.contains("analyze <INPUT> -v"), "{page}");
 }
 
 #[test]

@@ -4,8 +4,19 @@ use serde_json::Value;
 
 use super::{Report, items};
 
-/// The beginnings of a last line's advice that is no step: a command, and two fixed phrases.
-const WITHOUT_STEP: [&str; 3] = ["run ", "nothing urgent", "analyze an unpacked, readable copy"];
+/// The beginnings of a last line's advice that is no step: a command, and fixed phrases.
+const WITHOUT_STEP: [&str; 4] =
+    ["run ", "nothing urgent", "analyze an unpacked, readable copy", "read all steps"];
+
+/// The number of words by which a step is recognised on a page.
+const FIRST_WORDS: usize = 8;
+
+/// Returns the beginning of a step as the page prints it behind its number.
+fn beginning(step: &Value) -> String {
+    let mark = if step["risk"] == "careful" { "CAREFUL: " } else { "" };
+    let words = step["step"].as_str().unwrap_or_default().split_whitespace();
+    format!("{mark}{}", words.take(FIRST_WORDS).collect::<Vec<_>>().join(" "))
+}
 
 /// Whether a present fault other than its absence may be about a member.
 fn has_cause(json: &Value, member: &Value) -> bool {
@@ -57,6 +68,21 @@ impl Report<'_> {
                 let is_own_client = text.contains("connections (etcd on ");
                 self.expect(!is_own_client, "etcd is called its own client", &step["step"]);
             }
+        }
+    }
+
+    /// No step of the cause has the number of an earlier one, which the page would then lack.
+    pub(super) fn check_numbers_of_steps(&mut self) {
+        let json = self.json;
+        let mut findings = items(&json["findings"]).iter();
+        let Some(cause) = findings.find(|it| it["code"] == json["verdict"]["primary"]) else {
+            return;
+        };
+        let beginnings: Vec<String> = items(&cause["do"]).iter().map(beginning).collect();
+        for (n, own) in (1..).zip(&beginnings) {
+            let has_number = |words: &String| self.page.contains(&format!(" {n}. {words}"));
+            let is_replaced = !has_number(own) && beginnings.iter().skip(n).any(has_number);
+            self.expect(!is_replaced, "a later step has this number", &n.into());
         }
     }
 

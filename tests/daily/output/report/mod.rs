@@ -2,6 +2,7 @@
 //! shows everything, and it wraps at every width.
 
 mod consistency;
+mod first_steps;
 mod measurements;
 mod reasons;
 mod statements;

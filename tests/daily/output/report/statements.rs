@@ -119,3 +119,14 @@ fn a_serving_quorum_that_is_called_lost_is_found() {
     report["findings"][0]["state"] = json!("recovered");
     assert!(!has_violation(&report, "", kind));
 }
+
+#[test]
+fn a_step_that_has_the_number_of_another_is_found() {
+    let kind = "a later step has this number";
+    let diagnosis = fixture("lab-partition-3.5.30");
+    let (mut report, page) = (json_of(&diagnosis), page_of(&diagnosis));
+    assert!(!has_violation(&report, &page, kind));
+    let hidden = json!({"step": "Wipe the disk.", "title": "wipe the disk", "risk": "dangerous"});
+    report["findings"][0]["do"].as_array_mut().expect("a list").insert(0, hidden);
+    assert!(has_violation(&report, &page, kind));
+}

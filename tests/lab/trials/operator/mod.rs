@@ -146,7 +146,8 @@ impl<'a> Operator<'a> {
         let mut page = Page::of_report(&text);
         page.lists.truncate(1);
         let text = plain(&text);
-        let is_cut = text.lines().any(|line| line.contains("more step") && line.ends_with("-v"));
+        let is_cut =
+            text.lines().any(|line| line.contains(": etcd-triage") && line.ends_with(" -v"));
         let has_second_fault = text.lines().any(|line| line.trim_start().starts_with("Also: "));
         if !is_cut && !has_second_fault {
             return page;
