@@ -57,6 +57,8 @@ pub(super) fn prepare(findings: &mut [Finding], gaps: &mut [Gap], facts: &Facts,
 
 /// Prepares steps, and the commands that confirm a finding. A procedure names the `shell_host`, on
 /// which etcdctl works through all of its steps.
+///
+/// Every list of steps passes through here, and none passes while the evidence mixes clusters.
 pub(super) fn prepare_steps(
     steps: &mut Vec<Step>,
     confirm: &mut [String],
@@ -65,6 +67,10 @@ pub(super) fn prepare_steps(
     shell_host: Option<&Untrusted>,
     words: &Words,
 ) {
+    if let Some(collections) = super::mixed::steps(facts, words) {
+        *steps = collections;
+        return;
+    }
     let setup = EtcdctlSetup::new(facts, is_outage);
     let commands = steps.iter_mut().filter_map(|step| step.command.as_mut()).chain(&mut *confirm);
     for command in commands {

@@ -13,6 +13,9 @@ use crate::{
 
 /// Returns the manual page of a rule, filled in for the members of its finding.
 pub fn manual(rule: &Rule, evidence: &Evidence, words: &Words) -> String {
+    if let Some(page) = super::mixed::page(rule.code.as_str(), &evidence.facts, words) {
+        return page;
+    }
     let (diagnosis, facts) = (judge(evidence, words), &evidence.facts);
     let in_state = |state: State| {
         diagnosis.findings.iter().find(|it| it.state == state && it.code == rule.code)

@@ -26,6 +26,7 @@ mod manual;
 mod measurements;
 mod member_choice;
 mod members;
+mod mixed;
 mod moment;
 mod names;
 mod names_in_paths;
@@ -310,9 +311,13 @@ fn evidence_in(
     let texts: Vec<_> =
         texts.into_iter().map(|text| (text.path, text.node, text.extract)).collect();
     let knowledge = knowledge.clone();
-    let (earlier, gathered) = match window {
-        Some(window) => (Vec::new(), window.gather(texts)),
-        None => (earlier::gather(&texts), FactsBuilder::gather(texts)),
+    let (views, earlier, gathered) = match window {
+        Some(window) => (None, Vec::new(), window.gather(texts)),
+        None => (
+            Some(mixed::views::of_texts(&texts)),
+            earlier::gather(&texts),
+            FactsBuilder::gather(texts),
+        ),
     };
     signs_by_path.retain(|(path, _)| !gathered.foreign_logs.contains_key(path));
     let mut observed = container_runs::merge_signs(signs_by_path);
@@ -337,6 +342,9 @@ fn evidence_in(
         etcd_silence: observed.etcd_silence.map(std::time::Duration::from_secs),
         ..gathered
     };
+    if let Some(views) = views {
+        facts.separate_clusters = views.separate_clusters(&facts);
+    }
     facts.note_lost_files(&unread);
     facts.take_platform_of_supervisor();
     facts.detect_missing_systemd();
@@ -376,7 +384,9 @@ pub fn judge_by(
 ) -> (Diagnosis, Vec<Conclusion>) {
     let (mut diagnosis, conclusions) = diagnose(evidence, passes, words);
     diagnosis.input.short_paths = short_paths(evidence, &diagnosis.story);
-    diagnosis.charts = charts::charts(&evidence.facts, &diagnosis);
+    if diagnosis.separate_clusters.is_none() {
+        diagnosis.charts = charts::charts(&evidence.facts, &diagnosis);
+    }
     (diagnosis, conclusions)
 }
 
@@ -393,6 +403,18 @@ pub(crate) fn judge_for_json(evidence: &Evidence, words: &Words) -> Diagnosis {
 }
 
 fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, Vec<Conclusion>) {
+    let Some(unmixed) = evidence.unmixed() else { return diagnose_one(evidence, passes, words) };
+    let (mut diagnosis, conclusions) = diagnose_one(&unmixed, passes, words);
+    mixed::complete(&mut diagnosis, evidence, words);
+    (diagnosis, conclusions)
+}
+
+/// Diagnoses the evidence as that of one cluster.
+fn diagnose_one(
+    evidence: &Evidence,
+    passes: &[Pass],
+    words: &Words,
+) -> (Diagnosis, Vec<Conclusion>) {
     let facts = &evidence.facts;
     let earlier = |present: &[_]| earlier::findings(&evidence.earlier, present, words);
     let Decision {
@@ -510,6 +532,7 @@ fn diagnose(evidence: &Evidence, passes: &[Pass], words: &Words) -> (Diagnosis, 
         upgrade: None,
         why: None,
         around: None,
+        separate_clusters: None,
         verdict,
         findings,
         undecided,

@@ -41,6 +41,9 @@ pub fn procedure(
     words: &Words,
 ) -> Result<String, UnknownMember> {
     let mut facts = evidence.map(|evidence| evidence.facts.clone()).unwrap_or_default();
+    if let Some(page) = super::mixed::page(procedure.name, &facts, words) {
+        return Ok(page);
+    }
     if let Some(platform) = choice.platform {
         facts.platform = Some(Known {
             value: platform,

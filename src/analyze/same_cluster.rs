@@ -65,7 +65,23 @@ impl ClusterIdentity {
         }
     }
 
-    fn add_addresses<'a>(&mut self, urls: impl Iterator<Item = &'a Untrusted>) {
+    /// Returns the lowest cluster ID.
+    pub(super) fn id(&self) -> Option<u64> {
+        self.clusters.first().copied()
+    }
+
+    /// Whether an address is known, other than one that every host has.
+    pub(super) fn has_addresses(&self) -> bool {
+        !self.addresses.is_empty()
+    }
+
+    /// Whether nothing identifies a cluster.
+    pub(super) fn is_empty(&self) -> bool {
+        self.clusters.is_empty() && self.members.is_empty() && self.addresses.is_empty()
+    }
+
+    /// Adds the addresses of members.
+    pub(super) fn add_addresses<'a>(&mut self, urls: impl Iterator<Item = &'a Untrusted>) {
         let addresses = urls.map(|url| address_of(url.raw())).filter(|address| !is_local(address));
         self.addresses.extend(addresses.map(str::to_owned));
     }
@@ -102,18 +118,13 @@ impl ClusterIdentity {
 /// A cluster's IDs and the indices of its inputs.
 type Cluster = (BTreeSet<u64>, Vec<usize>);
 
-/// Groups the inputs by cluster, if any two certainly differ. Inputs without a cluster ID form a
-/// last group.
-pub(super) fn clusters(all: &[ClusterIdentity]) -> Option<Vec<Cluster>> {
-    let pairs = || {
-        all.iter().enumerate().flat_map(|(at, one)| {
-            all.iter().enumerate().skip(at + 1).map(move |other| ((at, one), other))
-        })
-    };
-    let ((first, one), (second, other)) =
-        pairs().find(|((_, one), (_, other))| one.differs(other))?;
+/// Joins the identities that share an ID or an address, directly or through others. Each group has
+/// their positions.
+pub(super) fn related<'a>(
+    all: impl Iterator<Item = &'a ClusterIdentity>,
+) -> Vec<(ClusterIdentity, Vec<usize>)> {
     let mut groups: Vec<(ClusterIdentity, Vec<usize>)> = Vec::new();
-    for (at, belonging) in all.iter().enumerate() {
+    for (at, belonging) in all.enumerate() {
         let (related, mut rest): (Vec<_>, Vec<_>) =
             groups.into_iter().partition(|(of, _)| of.is_related(belonging));
         let mut joined = (belonging.clone(), vec![at]);
@@ -125,8 +136,21 @@ pub(super) fn clusters(all: &[ClusterIdentity]) -> Option<Vec<Cluster>> {
         rest.push(joined);
         groups = rest;
     }
+    groups
+}
+
+/// Groups the inputs by cluster, if any two certainly differ. Inputs without a cluster ID form a
+/// last group.
+pub(super) fn clusters(all: &[ClusterIdentity]) -> Option<Vec<Cluster>> {
+    let pairs = || {
+        all.iter().enumerate().flat_map(|(at, one)| {
+            all.iter().enumerate().skip(at + 1).map(move |other| ((at, one), other))
+        })
+    };
+    let ((first, one), (second, other)) =
+        pairs().find(|((_, one), (_, other))| one.differs(other))?;
     let (mut named, unknown): (Vec<_>, Vec<_>) =
-        groups.into_iter().partition(|(of, _)| !of.clusters.is_empty());
+        related(all.iter()).into_iter().partition(|(of, _)| !of.clusters.is_empty());
     named.sort_by(|(_, a), (_, b)| a.cmp(b));
     let mut out: Vec<Cluster> =
         named.into_iter().map(|(of, places)| (of.clusters, places)).collect();

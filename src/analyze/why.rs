@@ -31,6 +31,11 @@ struct Explainer<'a> {
 
 /// Explains a diagnosis that was made from this evidence.
 pub fn why(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> Why {
+    if diagnosis.separate_clusters.is_some() {
+        // The rules saw too little to rule out any other cause.
+        let (others, leads, looked_at) = (Vec::new(), Vec::new(), Vec::new());
+        return Why { tree: tree(&diagnosis.findings), others, leads, looked_at };
+    }
     let explainer = Explainer {
         evidence,
         diagnosis,

@@ -143,7 +143,8 @@ fn procedure_page(
     let mut page = analyze::procedure(procedure, evidence.as_ref(), choice, words)
         .map_err(|error| output.usage_error(error))?;
     if choice.platform.is_none()
-        && evidence.is_none_or(|evidence| evidence.facts.platform.is_none())
+        && evidence
+            .is_none_or(|it| it.facts.platform.is_none() && it.facts.separate_clusters.is_empty())
     {
         // The reader has to know the platform before the first step.
         let values = Values::from([("name", procedure.name.to_owned())]);

@@ -29,6 +29,7 @@ mod outcome;
 mod ranking;
 mod report;
 mod scale;
+mod separate_clusters;
 mod short_paths;
 mod story;
 mod timing;
@@ -69,6 +70,7 @@ pub use report::{
     Quantile, Remark, RoundTrip, RuleCounts, SCHEMA, Tool, Unreadable, Verdict, Wellbeing, Within,
 };
 pub use scale::{Confidence, Impact, Risk, Severity, State, Status, Weight};
+pub use separate_clusters::{SeparateClusterRow, SeparateClusters};
 pub use short_paths::{ShortPath, ShortPaths};
 pub use story::{GapPlace, Importance, LogGap, Story, StoryKind, StoryRow};
 pub use timing::{Tail, Timing};

@@ -41,6 +41,9 @@ pub struct Diagnosis {
     /// The moment that is diagnosed, unless it is the end of the evidence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub around: Option<super::Around>,
+    /// The clusters, if the evidence mixes several.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub separate_clusters: Option<super::SeparateClusters>,
     /// The conclusion.
     pub verdict: Verdict,
     /// The findings, causes first.

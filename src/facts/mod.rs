@@ -16,6 +16,7 @@ mod raft;
 mod recovery;
 mod replay;
 mod requests;
+mod separate_cluster;
 mod series;
 mod storage;
 mod timeline;
@@ -55,7 +56,7 @@ pub use logs::{MemberLog, PatroniNode};
 pub use measured::{SampledMetrics, Window};
 pub use members::copied_data::CopiedData;
 pub use members::force_new_cluster::{FORCE_NEW_CLUSTER, ForcedBy, ForcedMember};
-pub use members::identity::machine_names;
+pub use members::identity::{is_member_host, machine_names};
 pub use members::lists::MemberList;
 pub use members::member::Member;
 pub use members::setting_values::{Configured, SettingValue};
@@ -73,6 +74,7 @@ pub use requests::health::{Health, HealthAnswer};
 pub use requests::misdirected::Misdirected;
 pub use requests::probes::{Port, Probe, Reach};
 pub use requests::wrong_endpoints::{WrongPort, WrongUrl};
+pub use separate_cluster::{AskedPod, SeparateCluster};
 pub use series::{HostJobs, Series, SeriesLimit};
 pub use storage::alarms::AlarmSeen;
 pub use storage::data_dirs::DataDir;
@@ -335,6 +337,9 @@ pub struct Facts {
     /// Ignored logs and other files from another cluster. Maps the path that identifies their node
     /// to the cited path.
     pub foreign_logs: BTreeMap<String, String>,
+    /// The clusters of evidence that mixes several, and otherwise empty. All other facts then merge
+    /// them, so that no conclusion and no step may rest on those.
+    pub separate_clusters: Vec<SeparateCluster>,
     /// The clocks of the whole evidence, if these facts are only those of a window.
     pub clocks_of_window: Option<clocks::Clocks>,
     /// The names of the inputs, if there are several.

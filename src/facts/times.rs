@@ -8,7 +8,7 @@ use crate::parse::extract::Extract;
 
 /// The gap after which a collection belongs to a new round. Collecting by hand on each member takes
 /// minutes.
-pub(super) const MIN_ROUND_GAP: SignedDuration = SignedDuration::from_mins(5);
+pub const MIN_ROUND_GAP: SignedDuration = SignedDuration::from_mins(5);
 
 /// A group of collections made at about the same time.
 #[derive(Debug)]

@@ -67,6 +67,12 @@ impl<'a> Answer<'a> {
         if is_open { text.signs_of_health } else { text.why_healthy }
     }
 
+    /// Returns the sentence on the extent of the evidence. It counts the members of one cluster only.
+    pub(super) fn coverage_line(&self) -> &'static str {
+        let (words, is_mixed) = (self.language, self.diagnosis.separate_clusters.is_some());
+        if is_mixed { words.mixed.coverage_line } else { words.text.coverage_line }
+    }
+
     /// Whether a cause is named.
     pub(super) fn has_cause(&self) -> bool {
         self.diagnosis.verdict.primary.is_some() && !self.is_healthy()
@@ -262,7 +268,8 @@ impl<'a> Answer<'a> {
         let is_unproved = self.is_healthy()
             && verdict.confidence == Confidence::Low
             && self.all_steps().is_empty();
-        self.diagnosis.undecided.first().filter(|_| verdict.primary.is_none() || is_unproved)
+        let is_open = verdict.primary.is_none() && self.diagnosis.separate_clusters.is_none();
+        self.diagnosis.undecided.first().filter(|_| is_open || is_unproved)
     }
 
     /// Names a step by its title, and by its hosts if they fit into `room` columns too.
@@ -354,6 +361,10 @@ impl<'a> Answer<'a> {
             risks.find(|risk| risk.severity > Severity::Info || risk.seconds_left.is_some());
         let room = width.saturating_sub(fill(words.last, &values(String::new())).width());
         let next = match (is_quiet, is_sure) {
+            // Each cluster has its own command and its own place to run it.
+            _ if self.diagnosis.separate_clusters.is_some() => {
+                Some(self.language.titles.collect_each.to_owned())
+            }
             (true, true) => match nearest_risk {
                 Some(risk) => risk.step.as_ref().and_then(|step| self.short_step(step, room)),
                 None => match self.step_of_episodes() {

@@ -47,6 +47,9 @@ impl<'a> Answer<'a> {
         if let Some(around) = &self.diagnosis.around {
             return around.steps.iter().collect();
         }
+        if let Some(separate) = &self.diagnosis.separate_clusters {
+            return separate.clusters.iter().map(|cluster| &cluster.collect).collect();
+        }
         let own = self.finding().map_or(&[][..], |f| f.steps.as_slice());
         let of_episodes = self.step_of_episodes().filter(|step| !own.contains(step));
         of_episodes.into_iter().chain(own).collect()

@@ -17,8 +17,8 @@ use crate::{
     bundle::Quote,
     catalog::msg,
     diagnosis::{
-        Code, Confidence, Diagnosis, Evidence, Finding, Impact, Readiness, Requirement, Severity,
-        State, Upgrade,
+        Code, Confidence, Diagnosis, Evidence, Finding, Impact, Readiness, Requirement,
+        SeparateClusters, Severity, State, Upgrade,
     },
     facts::{Facts, MemberIndex},
     text::Untrusted,
@@ -47,6 +47,9 @@ struct Check<'a> {
 /// checks for that series.
 pub fn check(facts: &Facts, diagnosis: &Diagnosis, to: Release, words: &Words) -> Option<Upgrade> {
     let hop = hop(to)?;
+    if let Some(separate) = &diagnosis.separate_clusters {
+        return Some(of_mixed_evidence(separate, to, words));
+    }
     let expected: Vec<MemberIndex> = facts.expected().collect();
     let all = if expected.is_empty() { (0..facts.members.len()).collect() } else { expected };
     let version = |at: MemberIndex| {
@@ -56,6 +59,27 @@ pub fn check(facts: &Facts, diagnosis: &Diagnosis, to: Release, words: &Words) -
     let check =
         Check { facts, words: &words.upgrade, separator: words.answer.list[0], to, members };
     Some(check.answer(hop, diagnosis))
+}
+
+/// Returns no steps for evidence of several clusters, and asks for that of one.
+fn of_mixed_evidence(separate: &SeparateClusters, to: Release, words: &Words) -> Upgrade {
+    let to = format!("{}.{}", to.major, to.minor);
+    let open = fill(words.upgrade.cannot_tell, &Values::from([("to", to.clone())]));
+    let requirements = separate.clusters.iter().map(|cluster| Requirement {
+        name: "health",
+        state: Readiness::CannotTell,
+        says: cluster.collect.step.clone(),
+        command: cluster.collect.command.clone(),
+        evidence: Vec::new(),
+    });
+    Upgrade {
+        to,
+        answer: Readiness::CannotTell,
+        downgrade: false,
+        headline: [open.as_str(), &separate.says].join(words.answer.list[2]),
+        requirements: requirements.collect(),
+        steps: Vec::new(),
+    }
 }
 
 impl Check<'_> {

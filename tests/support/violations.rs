@@ -5,6 +5,8 @@
 mod certainty;
 #[path = "violations/certificates.rs"]
 mod certificates;
+#[path = "violations/clusters.rs"]
+mod clusters;
 #[path = "violations/counts.rs"]
 mod counts;
 #[path = "violations/edits.rs"]
@@ -43,6 +45,7 @@ pub(crate) fn violations(json: &Value, page: &str) -> Vec<String> {
     report.check_certificates();
     report.check_steps();
     report.check_numbers_of_steps();
+    report.check_separate_clusters();
     report.check_edits();
     report.check_rhythms();
     report.check_last_line();

@@ -38,6 +38,9 @@ pub fn changes(
         changed: Vec::new(),
         not_compared: Vec::new(),
     };
+    if [old, new].iter().any(|evidence| !evidence.facts.separate_clusters.is_empty()) {
+        return Some(comparison.of_mixed_evidence());
+    }
     if !order::is_proved_same(&old.facts, &new.facts) {
         comparison.lacks(words.changes.topic_cluster, None);
     }
@@ -153,6 +156,17 @@ impl Comparison<'_> {
         if pairs.is_empty() {
             self.lacks(topic, None);
         }
+    }
+
+    /// Leaves both answers open: a fault of one cluster would seem gone in the other.
+    fn of_mixed_evidence(self) -> Changes {
+        let (words, reason) = (self.words, "separate-clusters");
+        let says = |question| {
+            fill(question, &Values::from([("says", words.mixed.not_compared.to_owned())]))
+        };
+        let fault = FaultAnswer { reason, says: says(words.repair.fault), ..Default::default() };
+        let data = DataAnswer { reason, says: says(words.repair.data), ..Default::default() };
+        self.finish(fault, data)
     }
 
     fn finish(self, fault: FaultAnswer, data: DataAnswer) -> Changes {

@@ -77,7 +77,8 @@ pub fn add_earlier(
     let latest = earlier.pop().map(|(_, old)| old);
     let all = &mut new.facts.earlier_facts;
     let others = earlier.into_iter().map(|(_, old)| old.facts);
-    for mut facts in others.chain(latest.iter().map(|old| old.facts.clone())) {
+    let each = others.chain(latest.iter().map(|old| old.facts.clone()));
+    for mut facts in each.filter(|facts| facts.separate_clusters.is_empty()) {
         all.append(&mut facts.earlier_facts);
         all.push(facts);
     }

@@ -36,6 +36,8 @@ struct Inspection<'a> {
 
 /// Returns the checklist for a diagnosis that was made from this evidence.
 pub fn checklist(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> Checklist {
+    let unmixed = evidence.unmixed();
+    let evidence = unmixed.as_ref().unwrap_or(evidence);
     let inspection = Inspection { evidence, diagnosis, words };
     let mut checks = inspection.measured();
     let covered: Vec<Code> = checks.iter().flat_map(|check| check.codes.clone()).collect();
@@ -46,6 +48,10 @@ pub fn checklist(evidence: &Evidence, diagnosis: &Diagnosis, words: &Words) -> C
         let rules = RULES.iter().filter(is_check).filter(|rule| !covered.contains(&rule.code));
         let rules = rules.filter(|rule| group_of(rule.code) == Some(group));
         checks.extend(rules.filter_map(|rule| inspection.of_rule(rule, group)));
+    }
+    for check in checks.iter_mut().filter(|it| unmixed.is_some() && it.state.is_none()) {
+        (check.result, check.value) = (CheckResult::NotChecked, None);
+        check.missing = Some(words.mixed.missing.to_owned());
     }
     let certificates = certificates::all(&evidence.facts).into_iter().map(|it| CertificateRow {
         role: it.role,

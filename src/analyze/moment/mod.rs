@@ -104,15 +104,16 @@ pub(crate) fn past_moment(
         let (facts, mut diagnosis) = (&evidence.facts, judge(&evidence, words));
         let clocks = Clocks::of(facts);
         let happenings = happenings_in(near, facts, &clocks, diagnosis.history.as_ref());
-        let is_lasting = Retelling {
-            facts,
-            clocks: &clocks,
-            near,
-            cover: &cover,
-            happenings: &happenings,
-            words,
-        }
-        .apply(&mut diagnosis);
+        let is_lasting = diagnosis.separate_clusters.is_none()
+            && Retelling {
+                facts,
+                clocks: &clocks,
+                near,
+                cover: &cover,
+                happenings: &happenings,
+                words,
+            }
+            .apply(&mut diagnosis);
         let (is_covered, lacking) = (cover.is_covered, cover.lacking.clone());
         Ok(PastMoment { evidence, diagnosis, as_of, is_covered, lacking, is_lasting, happenings })
     };

@@ -58,6 +58,9 @@ impl Narrowing<'_> {
         let mut facts = FactsBuilder::gather_knowing(texts, &self.whole.members);
         facts.platform.clone_from(&self.whole.platform);
         facts.foreign_logs.clone_from(&self.whole.foreign_logs);
+        // The alarms are those of the end.
+        facts.separate_clusters.clone_from(&self.whole.separate_clusters);
+        facts.separate_clusters.iter_mut().for_each(|cluster| cluster.alarms.clear());
         facts.series = self.whole.series.iter().filter_map(|it| self.series(it, &facts)).collect();
         facts.jobs = self.whole.jobs.iter().map(|jobs| self.jobs(jobs, &facts)).collect();
         if !self.has_later_change_of_members() {

@@ -170,7 +170,7 @@ impl<'f> Site<'f> {
     }
 
     /// Returns the command with `flags`, the time window and the limits on what is shared.
-    fn command(&self, flags: Vec<String>) -> String {
+    pub(super) fn command(&self, flags: Vec<String>) -> String {
         let window = self.first.scope.window.iter();
         // A relative time begins with a dash, so it is joined to its flag.
         let window = window.filter_map(|(name, time)| {

@@ -3,6 +3,7 @@
 
 mod collection;
 mod held;
+mod one_cluster;
 mod questions;
 mod steps;
 mod two_faults;
@@ -10,6 +11,7 @@ mod unread;
 
 use collection::Site;
 use held::Held;
+pub(super) use one_cluster::collection_of_one;
 pub(super) use unread::ask_for_readable_input;
 
 use super::Evidence;

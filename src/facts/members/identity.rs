@@ -382,11 +382,7 @@ fn has_usual_ports(endpoints: &BTreeSet<Untrusted>, peers: &BTreeSet<Untrusted>)
 }
 
 /// Whether `host` matches a member's name or the host in its URLs.
-pub(in crate::facts) fn is_member_host(
-    host: &Untrusted,
-    name: Option<&Untrusted>,
-    urls: &[Untrusted],
-) -> bool {
+pub fn is_member_host(host: &Untrusted, name: Option<&Untrusted>, urls: &[Untrusted]) -> bool {
     let named = Identity {
         name: name.cloned(),
         endpoints: urls.iter().cloned().collect(),

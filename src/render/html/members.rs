@@ -99,7 +99,7 @@ pub(super) fn coverage(html: &mut Html, report: &Report<'_>) {
             fill(report.text.window, &Values::from([("from", time(from)), ("to", time(to))])),
         );
     }
-    html.element("<p>", &fill(report.text.coverage_line, &values), "</p>\n");
+    html.element("<p>", &fill(report.answer.coverage_line(), &values), "</p>\n");
     if !coverage.gaps.is_empty() {
         html.tag("<ul>\n");
         coverage.gaps.iter().for_each(|gap| {

@@ -104,7 +104,7 @@ impl Page<'_> {
             let sentence = if from == to { words.moment } else { words.window };
             values.insert("window", fill(sentence, &Values::from([("from", from), ("to", to)])));
         }
-        self.item(out, "  ", &fill(words.coverage_line, &values))?;
+        self.item(out, "  ", &fill(self.answer.coverage_line(), &values))?;
         let digest = self.diagnosis.input.digest.clone();
         self.item(out, "  ", &fill(words.digest, &Values::from([("digest", digest)])))?;
         for gap in &coverage.gaps {

@@ -97,6 +97,10 @@ impl Page<'_> {
         if is_healthy && verdict.confidence > Confidence::Low {
             return Ok(());
         }
+        // The steps have the commands of these questions.
+        if self.diagnosis.separate_clusters.is_some() {
+            return Ok(());
+        }
         for (n, gap) in self.diagnosis.undecided.iter().take(MAX_QUESTIONS).enumerate() {
             writeln!(out)?;
             // If the verdict is missing or an uncertain healthy one, the first question is already

@@ -44,6 +44,7 @@ mod removed_links;
 mod replay;
 mod samples;
 mod second_etcd;
+mod separate_clusters;
 mod successive_bundles;
 mod supervisors;
 mod unrelated_input;

@@ -85,6 +85,7 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         mut happened,
         mut story,
         around: _,
+        separate_clusters: _,
     } = diagnosis;
     story.rows.truncate(3);
     for row in happened.rows.iter_mut().chain(&mut story.rows) {
@@ -129,6 +130,8 @@ pub(crate) fn inject(diagnosis: Diagnosis) -> Diagnosis {
         happened,
         story,
         instances: vec![instance()],
+        // This would replace the steps above. `diagnoses::separate_clusters` has hostile names.
+        separate_clusters: None,
         input: InputFacts { hosts: vec![untrusted()], arguments: Some(hostile_text()), ..input },
         verdict: Verdict {
             primary,

@@ -5,8 +5,13 @@ use serde_json::Value;
 use super::{Report, items};
 
 /// The beginnings of a last line's advice that is no step: a command, and fixed phrases.
-const WITHOUT_STEP: [&str; 4] =
-    ["run ", "nothing urgent", "analyze an unpacked, readable copy", "read all steps"];
+const WITHOUT_STEP: [&str; 5] = [
+    "run ",
+    "nothing urgent",
+    "analyze an unpacked, readable copy",
+    "read all steps",
+    "collect each cluster",
+];
 
 /// The number of words by which a step is recognised on a page.
 const FIRST_WORDS: usize = 8;
