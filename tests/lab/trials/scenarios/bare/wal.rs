@@ -105,7 +105,9 @@ fn corrupt(stage: &mut Stage) {
 }
 
 fn torn(stage: &mut Stage) {
-    let member_index = stage.random_member();
+    // The torn record can be an acknowledged write of the probe. A follower that lacks one panics
+    // at its leader's next heartbeat, while a new leader sends it again.
+    let member_index = stage.cluster.leader();
     stage.write_values(member_index, 16, 40, "");
     stage.kill(member_index);
     stage.note(damage::tear_log(&stage.cluster, member_index));
