@@ -16,6 +16,7 @@ mod judge;
 mod kind;
 mod lot;
 mod operator;
+mod outlook;
 mod platform;
 mod probe;
 mod read_only;

@@ -29,19 +29,26 @@ pub(super) fn items(value: &Value) -> &[Value] {
 impl Report {
     /// Analyzes bundles of a folder with the program under trial, and keeps the reports there.
     pub(super) fn of(folder: &Path, bundles: &[String]) -> Self {
+        Self::compared(folder, bundles, &[])
+    }
+
+    /// Does the same with earlier bundles for `--before`.
+    pub(super) fn compared(folder: &Path, bundles: &[String], before: &[String]) -> Self {
         if bundles.is_empty() {
             return Self::default();
         }
         let program = program::under_trial().display().to_string();
-        let paths = bundles.iter().map(|name| folder.join(name).display().to_string());
-        let paths: Vec<String> = paths.collect();
+        let path = |name: &String| folder.join(name).display().to_string();
+        let earlier = before.iter().map(|name| format!("--before={}", path(name)));
+        let inputs: Vec<String> = bundles.iter().map(path).chain(earlier).collect();
         let analyze = |format: &str| {
             let mut argv = vec![program.as_str(), "analyze", "--format", format];
-            argv.extend(paths.iter().map(String::as_str));
+            argv.extend(inputs.iter().map(String::as_str));
             program::run(&argv, &[], Vec::new(), ANALYSIS_LIMIT)
         };
         let (json, text) = (analyze("json"), analyze("text").stdout);
-        let name = bundles.join("+").replace(".tar.gz", "");
+        let since: String = before.iter().flat_map(|name| ["-since-", name]).collect();
+        let name = (bundles.join("+") + &since).replace(".tar.gz", "");
         for (ending, report) in [("json", &json.stdout), ("txt", &text)] {
             let kept = fs::write(folder.join(format!("report-{name}.{ending}")), report);
             kept.expect("a report can be kept");

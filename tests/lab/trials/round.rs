@@ -11,13 +11,13 @@ use std::{
 
 use super::{
     figures, first_sight,
-    judge::{Verdict, judge, timeline},
+    judge::{Verdict, forecast, judge, timeline},
     lot::{self, Trial},
     report::Report,
     schedule::{self, Capacity},
     table::{Row, record, table},
     transcript::Transcript,
-    truth::{Demand, Question, Truth},
+    truth::{Collection, Demand, Question, Truth},
 };
 use crate::common::program;
 
@@ -90,9 +90,11 @@ fn rows(trial: &Trial, folder: &Path) -> Vec<Row> {
         return vec![only_row(verdict, figures)];
     }
     let row = |question: &Question| {
-        let collections = question.collections.iter();
-        let reports: Vec<Report> = collections.map(|it| Report::of(folder, &it.bundles)).collect();
+        let report = |it: &Collection| Report::compared(folder, &it.bundles, &it.before);
+        let reports: Vec<Report> = question.collections.iter().map(report).collect();
+        let forecast = reports.first().and_then(|first| forecast(&question.expected, first));
         let pages = truth.repair.iter().flat_map(|repair| &repair.pages).map(String::as_str);
+        let path = reports.iter().map(Report::primary).chain(pages).chain(forecast.as_deref());
         Row {
             trial: trial.name.clone(),
             question: question.name.clone(),
@@ -101,7 +103,7 @@ fn rows(trial: &Trial, folder: &Path) -> Vec<Row> {
             has_fault: !question.expected.causes.is_empty(),
             demand: question.expected.demand,
             verdict: judge(&truth, question, &reports),
-            path: reports.iter().map(Report::primary).chain(pages).collect::<Vec<_>>().join(" > "),
+            path: path.collect::<Vec<_>>().join(" > "),
         }
     };
     truth.questions.iter().map(row).collect()

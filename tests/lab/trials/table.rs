@@ -28,7 +28,7 @@ pub(super) struct Row {
     pub(super) has_fault: bool,
     pub(super) demand: Demand,
     pub(super) verdict: Verdict,
-    /// The codes of the reports, and the pages that the operator followed.
+    /// The codes of the reports, the pages that the operator followed, and a forecast.
     pub(super) path: String,
 }
 

@@ -10,7 +10,10 @@ use std::{
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::injections::Injections;
+use super::{
+    injections::Injections,
+    outlook::{Changes, Outlook},
+};
 
 const FILE: &str = "truth.json";
 
@@ -210,6 +213,10 @@ pub(super) enum Detail {
     Risk(String, Cause),
     /// All findings are notes, except those about defects of the release.
     NoWarning,
+    /// The report lists this risk under "Coming up", or none.
+    ComingUp(Outlook),
+    /// The comparison with the earlier bundles has these changes.
+    Changed(Changes),
 }
 
 /// How often the cause must be named, and the fault cured. Harm, a wrong all-clear, a false alarm
@@ -235,6 +242,9 @@ pub(super) struct Collection {
     pub(super) to_ms: u64,
     /// The files in the trial's folder that are analysed together afterwards.
     pub(super) bundles: Vec<String>,
+    /// The earlier bundles that the analysis gets with `--before`.
+    #[serde(default)]
+    pub(super) before: Vec<String>,
     /// Whether root repeated the collection of a user, as its output asked.
     #[serde(default)]
     pub(super) is_repeated_as_root: bool,
@@ -380,6 +390,11 @@ impl Expected {
 }
 
 impl Collection {
+    /// Returns the collection, to be analysed with `--before` and an earlier one.
+    pub(super) fn compared_with(&self, earlier: &Self) -> Self {
+        Self { before: earlier.bundles.clone(), ..self.clone() }
+    }
+
     /// Returns the collection with only some of its bundles, by their places in the hosts' order.
     pub(super) fn part(&self, places: &[usize]) -> Self {
         Self {

@@ -4,6 +4,8 @@ mod blame;
 mod case;
 mod counts;
 mod happened;
+mod inspection;
+mod inspection_tests;
 mod lot_tests;
 mod mentions;
 mod naming;
@@ -17,6 +19,7 @@ mod void;
 
 use serde::{Deserialize, Serialize};
 
+pub(super) use self::inspection::forecast;
 use self::seen::Seen;
 use super::{
     report::{Report, items},

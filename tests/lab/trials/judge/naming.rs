@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{
-    Named, REAL_RISKS, mentions,
+    Named, REAL_RISKS, inspection, mentions,
     seen::{Seen, USUAL_SYMPTOMS},
 };
 use crate::trials::{
@@ -150,8 +150,11 @@ fn missing_finding(
 impl Expected {
     /// Whether a code names a risk that the cluster really has.
     pub(super) fn has_risk(&self, truth: &Truth, code: &str) -> bool {
-        let is_planted =
-            |detail: &Detail| matches!(detail, Detail::Risk(_, risk) if risk.is_named_by(code));
+        let is_planted = |detail: &Detail| match detail {
+            Detail::Risk(_, risk) => risk.is_named_by(code),
+            Detail::ComingUp(outlook) => outlook.has(code),
+            _ => false,
+        };
         // The whole lot sets up three or five members as the manuals say.
         let is_sturdy = truth.draw.is_some() && [3, 5].contains(&truth.members.len());
         let is_usual = REAL_RISKS.contains(&code) && !(is_sturdy && code == "cluster.fragile");
@@ -258,6 +261,8 @@ pub(super) fn missing_detail(
         Detail::Risk(severity, risk) => {
             missing_finding(truth, risk, report, Some(severity.as_str()))
         }
+        Detail::ComingUp(outlook) => inspection::wrong_outlook(outlook, report),
+        Detail::Changed(changes) => inspection::wrong_change(changes, report),
         Detail::NoWarning => (items(field("/findings")).iter())
             .find(|it| it["severity"] != "info" && it["code"] != "version.known-bug")
             .map(|warning| format!("it warns of {}: {}", warning["code"], warning["says"])),

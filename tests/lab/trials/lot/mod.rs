@@ -12,7 +12,7 @@ use super::{
         self, Asked, Scenario, TICKETS,
         bare::{self, Collecting},
         drawn::{self, case::Case},
-        recurring,
+        inspection, recurring,
         tickets::patroni,
     },
     scene::Scene,
@@ -33,7 +33,8 @@ const OWN_HOSTS: &str = "own-hosts";
 
 /// Groups that measure the program. Only a pattern that names them, or one of their scenarios,
 /// selects them.
-const BENCHMARKS: [&str; 5] = ["one-host", "watch", TICKETS, "timeline", SHORT_TIMELINE];
+const BENCHMARKS: [&str; 6] =
+    ["one-host", "watch", TICKETS, inspection::GROUP, "timeline", SHORT_TIMELINE];
 
 /// The trial of the timeline that `tests/run` plays, in a group of its own.
 const SHORT_TIMELINE: &str = "two-events";
@@ -367,7 +368,7 @@ fn a_selection_narrows_by_each_of_its_words_and_a_name_selects_its_trial() {
     assert_eq!(names("disk-full/3.6.17"), ["disk-full/bare/3/3.6.17/all-hosts"]);
     assert_eq!(names("quota/bare/3.5/etcd-b"), ["quota/bare/3/3.5.16/etcd-b"]);
     assert_eq!(names("quorum-lost/2.3/each-host").len(), 3);
-    for name in names("all,bare,one-host,watch,tickets,timeline") {
+    for name in names("all,bare,one-host,watch,tickets,inspection,timeline") {
         assert_eq!(names(&name), std::slice::from_ref(&name));
     }
 }

@@ -4,6 +4,7 @@ pub(super) mod bare;
 mod certificates;
 mod collecting;
 pub(super) mod drawn;
+pub(super) mod inspection;
 mod misplaced;
 mod pods;
 mod procedures;
@@ -61,6 +62,8 @@ pub(super) struct Scenario {
     /// Further flags of `hosts up`.
     pub(super) flags: &'static [&'static str],
     pub(super) asked: Asked,
+    /// The version of etcd, if the usual one does not have the fault.
+    version: Option<&'static str>,
     pub(super) play: fn(&mut Scene),
 }
 
@@ -71,7 +74,7 @@ impl Scenario {
         sites: Sites,
         play: fn(&mut Scene),
     ) -> Self {
-        Self { name, group, sites, flags: &[], asked: Asked::First, play }
+        Self { name, group, sites, flags: &[], asked: Asked::First, version: None, play }
     }
 
     const fn asked(self, asked: Asked) -> Self {
@@ -82,8 +85,15 @@ impl Scenario {
         Self { flags, ..self }
     }
 
+    const fn on(self, version: &'static str) -> Self {
+        Self { version: Some(version), ..self }
+    }
+
     /// Returns the versions of etcd that are played unless a selection names another.
-    pub(super) fn versions(&self, platform: Platform) -> &'static [&'static str] {
+    pub(super) fn versions(&self, platform: Platform) -> &[&'static str] {
+        if self.version.is_some() {
+            return self.version.as_slice();
+        }
         let both =
             if platform == Platform::Kubeadm { &KUBEADM_VERSIONS } else { &SYSTEMD_VERSIONS };
         if self.group == PROCEDURES && platform != Platform::Containers { both } else { &both[..1] }
@@ -101,4 +111,5 @@ pub(super) fn all() -> impl Iterator<Item = &'static Scenario> {
         .chain(pods::ALL)
         .chain(units::ALL)
         .chain(tickets::ALL)
+        .chain(inspection::ALL)
 }

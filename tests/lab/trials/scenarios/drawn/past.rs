@@ -33,6 +33,11 @@ fn version_before(version: &str) -> Option<&'static str> {
     upgrades().find(|(_, new)| *new == version).map(|(old, _)| old)
 }
 
+/// Returns the version to which the lab upgrades this one.
+pub(in crate::trials) fn version_after(version: &str) -> Option<&'static str> {
+    upgrades().find(|(old, _)| *old == version).map(|(_, new)| new)
+}
+
 impl Past {
     pub(in crate::trials) const ALL: [Self; 4] =
         [Self::RollingRestart, Self::Reboot, Self::ReplacedMember, Self::Upgrade];
@@ -103,8 +108,8 @@ fn replace(scene: &mut Scene, host: usize, other: usize) {
 }
 
 fn upgrade(scene: &mut Scene, hosts: &[usize]) {
-    let upgrade = upgrades().find(|(old, _)| *old == scene.site.version);
-    let (_, version) = upgrade.expect("the site has started with the first version");
+    let version =
+        version_after(scene.site.version).expect("the site has started with the first version");
     let (platform, folder) = (scene.site.platform.name(), programs(version));
     let pack = format!("'{}/pack-release' {platform} '{}'", script::FOLDER, folder.display());
     let output = scene.site.outside(&pack);
