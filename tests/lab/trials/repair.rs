@@ -1,7 +1,7 @@
 //! The second half of a trial: the operator works, the lab looks at the data, and all hosts reboot
 //! if anything was changed.
 
-use std::time::Duration;
+use std::{env, time::Duration};
 
 use super::{
     clients::{VALUE_PATTERN, names_in},
@@ -26,6 +26,11 @@ const RECONNECT_LIMIT: Duration = Duration::from_secs(150);
 /// More than a scenario loses, so that a revision that went back overtakes a watcher's revision.
 const NEW_KEYS: usize = 8;
 
+/// Whether trials end after their first collection, which is all that a fixture needs.
+pub(super) fn is_skipped() -> bool {
+    env::var_os("ETCD_TRIAGE_NO_REPAIR").is_some()
+}
+
 impl Scene<'_> {
     /// Has the operator collect and follow the report.
     pub(super) fn repair(&mut self, expected: Expected) {
@@ -44,6 +49,12 @@ impl Scene<'_> {
     }
 
     fn work(&mut self, expected: Expected, task: impl FnOnce(Operator) -> Account) {
+        if is_skipped() {
+            self.diagnose("", expected);
+            // A look that hangs during the collection is reported only when it ends.
+            self.await_samples("the probe's next looks", &self.site.all(), |_| true);
+            return;
+        }
         let before = self.survey();
         let mut desk = self.desk();
         let first = desk.begin(&self.asked, &self.collector);
