@@ -11,6 +11,7 @@ mod collector;
 mod desk;
 mod figures;
 mod first_sight;
+mod fixture;
 mod injections;
 mod judge;
 mod kind;
@@ -76,6 +77,7 @@ fn trials_are_played() {
 #[test]
 #[ignore = "needs ETCD_TRIAGE_TRIALS; plays those that are not stored yet, and judges all"]
 fn trials_are_completed() {
+    assert!(!repair::is_skipped(), "the record of a round needs the repairs");
     run_selected(Playing::Missing);
 }
 
@@ -90,6 +92,14 @@ fn trials_are_judged() {
 fn trials_are_listed() {
     let selected = round(&crate::common::request::requested("ETCD_TRIAGE_TRIALS"));
     println!("\n{}", round::listing(&selected.trials));
+}
+
+#[test]
+#[ignore = "needs ETCD_TRIAGE_FIXTURE and ETCD_TRIAGE_TRIALS; stores a played trial in fixtures/"]
+fn trials_are_recorded() {
+    let [selection, name] =
+        ["ETCD_TRIAGE_TRIALS", "ETCD_TRIAGE_FIXTURE"].map(crate::common::request::requested);
+    fixture::record_requested(&round(&selection), &name);
 }
 
 #[test]

@@ -110,7 +110,7 @@ fn rows(trial: &Trial, folder: &Path) -> Vec<Row> {
 }
 
 impl Round {
-    fn folder_of(&self, trial: &str) -> PathBuf {
+    pub(super) fn folder_of(&self, trial: &str) -> PathBuf {
         self.folder.join(trial.replace('/', "_"))
     }
 
