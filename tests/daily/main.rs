@@ -1,7 +1,7 @@
 //! The tests for daily work. They need no root, no network and no other package.
 //!
 //! They are one program because each test program links the whole library. Slow sweeps are marked
-//! `#[ignore]`, and `tests/run` includes them.
+//! `#[ignore]`. `tests/run` includes them all, and `tests/run quick` those whose reason names it.
 
 mod commands;
 mod diagnoses;

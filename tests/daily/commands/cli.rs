@@ -590,7 +590,7 @@ fn inspect_lists_log_messages_on_request() {
 }
 
 #[test]
-#[ignore = "slow: tests/run runs it"]
+#[ignore = "slow: tests/run quick runs it"]
 fn verify_passes_on_all_fixtures() {
     let output = command(&program::program())
         .args(["verify", "--strict", "fixtures"])

@@ -40,7 +40,7 @@ fn no_report_on_a_case_of_a_page_contradicts_itself() {
 }
 
 #[test]
-#[ignore = "slow: tests/run runs it"]
+#[ignore = "slow: tests/run quick runs it"]
 fn no_report_on_a_fixture_or_on_one_of_its_hosts_contradicts_itself() {
     let (mut found, mut hosts) = (Vec::new(), 0);
     for folder in fixtures::all().iter().filter(|folder| folder.join("expected.json").is_file()) {
