@@ -29,6 +29,9 @@ mod prose;
 mod rows;
 #[path = "build/sections.rs"]
 mod sections;
+#[expect(dead_code, reason = "the program uses the rest of this code")]
+#[path = "src/sort.rs"]
+mod sort;
 #[path = "build/texts.rs"]
 mod texts;
 #[path = "build/wordings.rs"]

@@ -5,6 +5,8 @@ mod sieve;
 
 use std::{cmp::Reverse, iter::from_fn, num::NonZero, ops::Range};
 
+use crate::sort::StableSort;
+
 pub(crate) use sieve::Sieve;
 
 /// Far more slots than words, so that most positions in a text hit an empty slot.
@@ -33,7 +35,7 @@ impl<W: AsRef<str>> Automaton<W> {
     pub(crate) fn new(words: impl IntoIterator<Item = W>) -> Self {
         let mut words: Vec<(W, usize, Link)> =
             words.into_iter().zip(0..).map(|(word, place)| (word, place, None)).collect();
-        words.sort_unstable_by_key(|(word, place, _)| (word.as_ref().len(), Reverse(*place)));
+        words.stable_sort_by_key(|(word, place, _)| (word.as_ref().len(), Reverse(*place)));
         let shortest = words.first().map_or(1, |(word, ..)| word.as_ref().len().clamp(1, 4));
         let mask = (u32::MAX >> (32 - 8 * shortest)) & !CASE_BITS;
         let mut slots: Box<[Link; SLOTS]> = Box::new([None; SLOTS]);

@@ -5,6 +5,7 @@ use serde_json::{Map, Value, json};
 
 use crate::{
     diagnosis::{Diagnosis, meaning},
+    sort::StableSort,
     text::escape,
 };
 
@@ -86,7 +87,7 @@ fn faults(findings: &[Value]) -> Vec<String> {
     };
     let mut faults: Vec<String> =
         findings.iter().filter(|row| !is_note(row)).map(conclusion).collect();
-    faults.sort();
+    faults.stable_sort();
     faults
 }
 
@@ -110,7 +111,7 @@ fn walk(at: &str, expected: Option<&Value>, got: Option<&Value>, out: &mut Vec<D
     match (expected, got) {
         (Some(Value::Object(a)), Some(Value::Object(b))) => {
             let mut keys: Vec<&String> = a.keys().chain(b.keys()).collect();
-            keys.sort();
+            keys.stable_sort();
             keys.dedup();
             for key in keys {
                 let at = if at.is_empty() { key.clone() } else { format!("{at}.{key}") };
@@ -133,7 +134,7 @@ fn walk(at: &str, expected: Option<&Value>, got: Option<&Value>, out: &mut Vec<D
 /// Compares findings, matching them by code and members regardless of their order.
 fn walk_findings(at: &str, expected: &[Value], got: &[Value], out: &mut Vec<Difference>) {
     let mut names: Vec<String> = expected.iter().chain(got).map(name_of).collect();
-    names.sort();
+    names.stable_sort();
     names.dedup();
     for name in names {
         let with_name = |list: &[Value]| -> Vec<Value> {

@@ -26,6 +26,7 @@ pub mod redact;
 pub mod render;
 pub mod rules;
 pub mod sandbox;
+mod sort;
 pub mod state;
 pub mod storage;
 pub mod text;

@@ -6,6 +6,7 @@ use crate::{
     diagnosis::BackupAnswer,
     facts::{DataFile, Facts, NamedBackup},
     rules::risks::time_left,
+    sort::StableSort,
     state::{
         files::backup::{Backup, Condition},
         inspection::backups::{Soundness, last_backup},
@@ -40,7 +41,7 @@ pub(super) fn answers(facts: &Facts, words: &Words) -> Vec<BackupAnswer> {
         let place = fill(words.backups.place, &values);
         all.push(answer(facts, named, files.get(named.figures.as_str()).copied(), place, words));
     }
-    all.sort_by_key(|answer| answer.result == INTACT);
+    all.stable_sort_by_key(|answer| answer.result == INTACT);
     if has_ssh && !all.is_empty() {
         let (result, says) = (NOT_CHECKED, words.backups.not_by_ssh.to_owned());
         all.push(BackupAnswer { result, path: None, host: None, age_seconds: None, says });

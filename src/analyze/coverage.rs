@@ -13,6 +13,7 @@ use crate::{
     facts::{Collection, Facts, Health, MemberIndex},
     layout::{BundleFormat, Layout, MissingEvidence, kubespray_host},
     parse::metrics::{Exposition, Unread},
+    sort::StableSort,
     state::witness::is_of_server,
     text::{Untrusted, escape},
     words::{Values, Words, fill},
@@ -207,7 +208,7 @@ fn unread_records(facts: &Facts, words: &Words) -> Vec<String> {
     const MIN_RECORDS: u64 = 3;
     let mut files: Vec<_> =
         facts.unread_records.iter().filter(|(n, _)| *n >= MIN_RECORDS).collect();
-    files.sort_by_key(|(_, first)| first.citation());
+    files.stable_sort_by_key(|(_, first)| first.citation());
     let sentence = |(n, first): &(u64, Quote)| {
         let values = Values::from([
             ("n", n.to_string()),

@@ -6,6 +6,7 @@ use crate::{
     diagnosis::{DatabaseRow, PrefixRow, RewrittenKeyRow, SpaceRow},
     facts::Facts,
     parse::api_server::Figure,
+    sort::StableSort,
     state::files::{
         contents::{Contents, Filler, contents},
         resources::{MIN_COUNT, ObjectCounts, resource_of},
@@ -34,7 +35,7 @@ fn file_row(contents: &Contents<'_>) -> DatabaseRow {
     let filler = contents.filler();
     let prefix = filler.and_then(|kind| contents.prefix(kind));
     let mut prefixes: Vec<&Prefix> = figures.prefixes.iter().map(|it| &it.value).collect();
-    prefixes.sort_by_key(|it| Reverse(it.live_bytes.saturating_add(it.old_bytes)));
+    prefixes.stable_sort_by_key(|it| Reverse(it.live_bytes.saturating_add(it.old_bytes)));
     let keys = figures.rewritten_keys.iter().take(MAX_ROWS);
     DatabaseRow {
         path: contents.file.path().into(),
@@ -92,7 +93,7 @@ fn counted_row(counts: &ObjectCounts<'_>) -> Option<DatabaseRow> {
     let first_count = all().next().filter(|_| is_large).map(|(_, count)| &count.quote);
     let line = main.map(|main| main.line).or(first_count)?;
     let mut names: Vec<&str> = all().map(|(name, _)| name).collect();
-    names.sort_by_key(|name| {
+    names.stable_sort_by_key(|name| {
         Reverse((main.is_some_and(|main| main.resource == *name), counts.objects(name)))
     });
     let row = |name: &str| PrefixRow {

@@ -11,6 +11,7 @@ use crate::{
         logbook::Mark,
         series::HistoryKind,
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -78,7 +79,7 @@ impl EntryRow {
         let mut marks: Vec<&Mark> =
             written().flat_map(|(_, log)| [&log.first, &log.last]).flatten().collect();
         let key = When::sort_key_among(&mut marks.iter().filter_map(|mark| mark.when));
-        marks.sort_by_key(|mark| mark.when.map(key));
+        marks.stable_sort_by_key(|mark| mark.when.map(key));
         let read = |mark: Option<&&Mark>| mark.and_then(|mark| mark.as_read.clone());
         let contents = kinds(extract);
         Self {

@@ -8,6 +8,7 @@ use crate::{
         DataPlace, Facts,
         instance::{ContainerState, Exit, Instance, Setting, Settings, Supervisor, Unit, Unused},
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -16,7 +17,7 @@ use crate::{
 pub(super) fn instances(facts: &Facts) -> Vec<InstanceRow> {
     let collected = facts.instances.iter().filter(|instance| instance.is_collected);
     let mut rows: Vec<InstanceRow> = collected.filter_map(|it| row(facts, it)).collect();
-    rows.sort_by(|one, other| one.member.cmp(&other.member));
+    rows.stable_sort_by(|one, other| one.member.cmp(&other.member));
     rows
 }
 
@@ -146,6 +147,6 @@ fn settings(instance: &Instance) -> Vec<SettingRow> {
     // Only the process shows the settings that k3s generates, or that a wrapper adds.
     let is_unlisted = |it: &&Setting| !next.is_complete && next.get(it.flag.raw()).is_none();
     rows.extend(running.effective.iter().filter(is_unlisted).map(|it| row(it, None)));
-    rows.sort_by_key(|row| (row.file.is_none(), row.file.clone(), row.line));
+    rows.stable_sort_by_key(|row| (row.file.is_none(), row.file.clone(), row.line));
     rows
 }

@@ -9,6 +9,7 @@ use crate::{
         Checksum, Contents, Digest, Entry, ManifestError, OpenError, STDERR, SidecarFile, Unread,
     },
     layout::folder_of,
+    sort::StableSort,
     text::escape,
 };
 
@@ -86,6 +87,6 @@ pub(super) fn reconcile(contents: &mut Contents<Text>) -> Result<(), OpenError> 
         )
     }));
     contents.unread.extend(unread);
-    contents.unread.sort();
+    contents.unread.stable_sort();
     Ok(())
 }

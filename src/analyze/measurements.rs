@@ -5,6 +5,7 @@ use crate::{
     diagnosis::{Bucket, Measurement, RoundTrip, Within},
     facts::{Facts, Window},
     parse::metrics::Metric,
+    sort::StableSort,
     state::claims::measurements::{Operations, disk_operations, quantile},
 };
 
@@ -62,6 +63,6 @@ pub(super) fn round_trips(facts: &Facts) -> Vec<RoundTrip> {
             });
         }
     }
-    out.sort_by(|a, b| (&a.from, &a.to).cmp(&(&b.from, &b.to)));
+    out.stable_sort_by(|a, b| (&a.from, &a.to).cmp(&(&b.from, &b.to)));
     out
 }

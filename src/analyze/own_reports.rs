@@ -4,6 +4,7 @@
 use super::Text;
 use crate::{
     bundle::{Checksum, Contents, Digest, Unread},
+    sort::StableSort,
     words::LANGUAGES,
 };
 
@@ -64,7 +65,7 @@ pub(super) fn leave_out(contents: &mut Contents<Text>) {
     let unread = |path: &str| Unread::new(path, "it is an etcd-triage report, not evidence");
     let left: Vec<crate::bundle::Entry<Text>> = left;
     contents.unread.extend(left.iter().map(|entry| unread(entry.source.path())));
-    contents.unread.sort();
+    contents.unread.stable_sort();
     contents.digest = Digest::of_entries(
         contents
             .entries

@@ -10,6 +10,7 @@ use super::{
 use crate::{
     bundle::{Contents, Digest, Entry, Input, NestedArchive, OpenError, Unread},
     layout::{BundleFormat, Layout, detect_format, node_of_archive},
+    sort::StableSort,
     text::{Untrusted, escape},
 };
 
@@ -113,7 +114,7 @@ impl Parts {
                 part.archive.clone(),
             )
         };
-        parts.all.sort_by_cached_key(order);
+        parts.all.stable_sort_by_cached_key(order);
         parts.leave_out_copies();
         Ok(parts)
     }
@@ -218,7 +219,7 @@ impl Parts {
             )
         };
         let mut sorted: Vec<(usize, &Part)> = self.all.iter().enumerate().collect();
-        sorted.sort_by(|(_, a), (_, b)| {
+        sorted.stable_sort_by(|(_, a), (_, b)| {
             (a.input_index, &a.archive).cmp(&(b.input_index, &b.archive))
         });
         sorted.into_iter().map(|(at, part)| (at, identity_of(part))).unzip()
@@ -304,7 +305,7 @@ impl Parts {
         let folder = |given: usize| number(given).map(|n| format!("{n}/")).unwrap_or_default();
         let places = self.attribution_paths();
         let mut parts: Vec<(Part, Vec<String>)> = self.all.into_iter().zip(places).collect();
-        parts.sort_by(|(a, _), (b, _)| {
+        parts.stable_sort_by(|(a, _), (b, _)| {
             (number(a.input_index), &a.archive).cmp(&(number(b.input_index), &b.archive))
         });
         let (mut entries, mut unread) = (Vec::new(), Vec::new());
@@ -324,7 +325,7 @@ impl Parts {
             unread.extend(contents.unread.into_iter().map(|note| (number(given), note)));
             entries.extend(places.into_iter().zip(contents.entries));
         }
-        unread.sort_by_key(|(number, _)| *number);
+        unread.stable_sort_by_key(|(number, _)| *number);
         (entries, unread.into_iter().map(|(_, note)| note).collect())
     }
 
@@ -350,7 +351,7 @@ impl Parts {
             ))
         };
         let mut rows: Vec<_> = self.all.iter().filter_map(row).collect();
-        rows.sort_by(|(a, one), (b, other)| (a, &one.path).cmp(&(b, &other.path)));
+        rows.stable_sort_by(|(a, one), (b, other)| (a, &one.path).cmp(&(b, &other.path)));
         rows.into_iter().map(|(_, row)| row).collect()
     }
 
@@ -381,7 +382,7 @@ impl Parts {
             )
         };
         let mut order: Vec<_> = (0..self.inputs).map(holds).collect();
-        order.sort();
+        order.stable_sort();
         let mut numbers = vec![None; self.inputs];
         if self.inputs > 1 {
             for ((_, _, given), n) in order.iter().zip(1..) {

@@ -9,6 +9,7 @@ use crate::{
     diagnosis::{self, Remark},
     facts::{Facts, SeriesLimit},
     rules,
+    sort::StableSort,
     text::Untrusted,
     words::{Values, Words, fill},
 };
@@ -106,7 +107,7 @@ pub(super) fn of_neighbours(evidence: &Evidence, words: &Words) -> Vec<Remark> {
 fn harmless_errors(evidence: &Evidence, words: &Words) -> Vec<Remark> {
     let mut signs: Vec<_> = evidence.heard.signs.iter().collect();
     signs.retain(|(_, sign)| sign.count >= MIN_FREQUENT_LINES && !sign.is_from_prose);
-    signs.sort_by_key(|(_, sign)| Reverse(sign.count));
+    signs.stable_sort_by_key(|(_, sign)| Reverse(sign.count));
     let remarks = signs.into_iter().filter_map(|(id, sign)| {
         let kind = evidence.knowledge.kind(*id).filter(|it| it.is_whole && !it.why.is_empty())?;
         let values =

@@ -8,6 +8,7 @@ use crate::{
         etcdctl::{Answer, hex_id},
         extract::Extract,
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -151,7 +152,7 @@ pub(super) fn clusters(all: &[ClusterIdentity]) -> Option<Vec<Cluster>> {
         pairs().find(|((_, one), (_, other))| one.differs(other))?;
     let (mut named, unknown): (Vec<_>, Vec<_>) =
         related(all.iter()).into_iter().partition(|(of, _)| !of.clusters.is_empty());
-    named.sort_by(|(_, a), (_, b)| a.cmp(b));
+    named.stable_sort_by(|(_, a), (_, b)| a.cmp(b));
     let mut out: Vec<Cluster> =
         named.into_iter().map(|(of, places)| (of.clusters, places)).collect();
     if out.len() < 2 {

@@ -7,6 +7,7 @@ use crate::{
     facts::{Facts, MemberLog, clocks::Clocks},
     parse::{log::When, logbook::Mark},
     recording::format::Origin,
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -63,7 +64,7 @@ pub(super) fn of_logs(
     }
     let mut dated: Vec<_> = marks().filter_map(|m| Some((m.when?, m.as_read.clone()?))).collect();
     let key = When::sort_key_among(&mut dated.iter().map(|(when, _)| *when));
-    dated.sort_by_key(|(when, _)| key(*when));
+    dated.stable_sort_by_key(|(when, _)| key(*when));
     (dated.first().map(|d| d.1.clone()), dated.last().map(|d| d.1.clone()))
 }
 

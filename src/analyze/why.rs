@@ -11,6 +11,7 @@ use crate::{
     },
     heuristics::{CauseSupport, weigh},
     rules::{CAUSES, Rule, RuleRelations},
+    sort::StableSort,
     verdict::is_backup_fault,
     words::Words,
 };
@@ -115,10 +116,10 @@ impl Explainer<'_> {
             self.outcomes.iter().filter(|(rule, _)| !is_known(rule.code)).collect();
         if self.diagnosis.verdict.primary.is_some_and(Code::is_healthy) {
             rivals.retain(|(_, outcome)| matches!(outcome, Outcome::Unknown(_)));
-            rivals.sort_by_key(|(rule, _)| !has_lines_left_out(rule, self.evidence));
+            rivals.stable_sort_by_key(|(rule, _)| !has_lines_left_out(rule, self.evidence));
         } else {
             rivals.retain(|(rule, _)| self.similarity(rule) > (0, 0, 0));
-            rivals.sort_by_key(|(rule, _)| Reverse(self.similarity(rule)));
+            rivals.stable_sort_by_key(|(rule, _)| Reverse(self.similarity(rule)));
         }
         rivals.into_iter().filter_map(|(rule, outcome)| self.other(rule, outcome)).collect()
     }
@@ -215,7 +216,7 @@ impl Explainer<'_> {
                 }
             }
         }
-        out.sort_by_key(|looked| Reverse(looked.codes.len()));
+        out.stable_sort_by_key(|looked| Reverse(looked.codes.len()));
         out
     }
 }

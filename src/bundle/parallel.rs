@@ -15,6 +15,7 @@ use super::{
     tally::Tally,
     walk::SharedParseFn,
 };
+use crate::sort::StableSort;
 
 /// Starting a thread and its heap costs about as much as reading a paste of this many bytes.
 const MIN_SHARED_WORK: u64 = 8 * 1024;
@@ -74,7 +75,7 @@ pub(super) fn read_parallel<T: Send>(
 ) -> Option<Vec<Outcome<T>>> {
     let all = tally.for_parallel_read();
     let mut order: Vec<usize> = (0..entries.len()).collect();
-    order.sort_by_key(|at| Reverse(entries.get(*at).map(|entry| entry.work)));
+    order.stable_sort_by_key(|at| Reverse(entries.get(*at).map(|entry| entry.work)));
     let next = AtomicUsize::new(0);
     let work = || {
         let mut read = Vec::new();
@@ -109,6 +110,6 @@ pub(super) fn read_parallel<T: Send>(
     if all.may_exceed_limit() {
         return None;
     }
-    read.sort_by_key(|(at, _)| *at);
+    read.stable_sort_by_key(|(at, _)| *at);
     Some(read.into_iter().map(|(_, outcome)| outcome).collect())
 }

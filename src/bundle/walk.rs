@@ -19,8 +19,11 @@ use super::{
     stream::random_access::Bytes,
     tally::Tally,
 };
-use crate::bundle::reason::{Reason, UnreadKind};
 use crate::text::Untrusted;
+use crate::{
+    bundle::reason::{Reason, UnreadKind},
+    sort::StableSort,
+};
 
 /// Maximum number of unread entries that are listed; the rest are only counted.
 const MAX_UNREAD_NOTES: usize = 1000;
@@ -392,7 +395,7 @@ impl<T> Walk<'_, T> {
     /// entries.
     pub(super) fn finish(mut self, is_single_file: bool) -> Contents<T> {
         self.read_parallel();
-        self.entries.sort_by(|(a, one), (b, other)| {
+        self.entries.stable_sort_by(|(a, one), (b, other)| {
             (a, one.crc32, one.length).cmp(&(b, other.crc32, other.length))
         });
         let named: Vec<EntrySummary<'_>> = self
@@ -457,9 +460,11 @@ impl<T> Walk<'_, T> {
             contents.unread.truncate(room);
             room -= contents.unread.len();
         }
-        within.sort_by(|a, b| a.path.cmp(&b.path));
-        entries.sort_by(|a, b| a.source.path().cmp(b.source.path()).then(a.crc32.cmp(&b.crc32)));
-        self.unread.sort();
+        within.stable_sort_by(|a, b| a.path.cmp(&b.path));
+        entries.stable_sort_by(|a, b| {
+            a.source.path().cmp(b.source.path()).then(a.crc32.cmp(&b.crc32))
+        });
+        self.unread.stable_sort();
         if self.omitted_notes > 0 {
             self.unread.push(Unread::cut(
                 "",

@@ -18,6 +18,7 @@ use crate::{
     analyze::{self, EntryRow, Evidence, Share},
     bundle::Limits,
     render::wrap::{cut, item},
+    sort::StableSort,
     text::{Untrusted, escape, escape_path},
 };
 
@@ -230,7 +231,7 @@ fn print_facts(
     }
     // Sort by path and line, then by time; a log without timestamps comes first.
     let mut logs: Vec<_> = facts.logs.iter().collect();
-    logs.sort_by_key(|log| {
+    logs.stable_sort_by_key(|log| {
         let first = log.log.first.as_ref()?;
         let cited = first.quote.citation();
         Some((cited.path(), cited.line(), first.when.map(|when| when.sort_key())))

@@ -24,6 +24,7 @@ use crate::{
     bundle::{Input, Limits},
     compare::{Difference, differences, expectation, is_same_conclusion},
     render::json,
+    sort::StableSort,
     text::escape_path,
     words::Words,
 };
@@ -147,7 +148,7 @@ fn find(folder: &Path, fixtures: &mut Vec<PathBuf>) -> io::Result<()> {
         return Ok(());
     }
     let mut children = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
-    children.sort_by_key(fs::DirEntry::file_name);
+    children.stable_sort_by_key(fs::DirEntry::file_name);
     for child in children {
         if child.file_type()?.is_dir() {
             find(&child.path(), fixtures)?;

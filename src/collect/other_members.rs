@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{member_list::ListedMember, plan::placeholders::Port, site::Site};
-use crate::text::is_number;
+use crate::{sort::StableSort, text::is_number};
 
 /// The maximum number of other members to query.
 pub(super) const MAX_MEMBERS: usize = 8;
@@ -115,7 +115,9 @@ impl OtherMembers {
             };
             let mut clients: Vec<String> =
                 listed.client_urls.iter().filter_map(reachable).collect();
-            clients.sort_by_key(|url| (is_loopback(host_of(url)), !url.starts_with(&self.scheme)));
+            clients.stable_sort_by_key(|url| {
+                (is_loopback(host_of(url)), !url.starts_with(&self.scheme))
+            });
             let is_endpoint = clients.iter().any(|url| !self.is_other(url));
             Member {
                 client: clients.into_iter().next().filter(|_| !is_endpoint),

@@ -21,7 +21,10 @@ use super::{
     record::{create, sha256_of},
     share::files,
 };
-use crate::bundle::{ArchiveFormat, FileToSeal, MANIFEST, Manifest, seal};
+use crate::{
+    bundle::{ArchiveFormat, FileToSeal, MANIFEST, Manifest, seal},
+    sort::StableSort,
+};
 
 /// The suffix of a spool folder.
 const UNFINISHED: &str = ".unfinished";
@@ -102,7 +105,7 @@ pub(super) fn leftovers(folder: &Path) -> Vec<PathBuf> {
             })
     };
     let mut found: Vec<PathBuf> = entries.map(|entry| entry.path()).filter(is_leftover).collect();
-    found.sort();
+    found.stable_sort();
     found
 }
 
@@ -213,7 +216,7 @@ impl Spool {
     ) -> io::Result<PathBuf> {
         self.write_manifest(manifest)?;
         let mut paths: Vec<String> = manifest.rows.iter().flat_map(files).collect();
-        paths.sort();
+        paths.stable_sort();
         paths.insert(0, MANIFEST.to_owned());
         let (path, partial) = (target.path(), target.partial());
         let _ = fs::remove_file(&partial);

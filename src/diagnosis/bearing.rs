@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use jiff::SignedDuration;
 
 use super::{CitedLine, Code, Diagnosis, Finding, Importance, StoryKind, StoryRow};
+use crate::sort::StableSort;
 
 /// An event this long before a fault's first sign can have begun it. The kubelet waits up to five
 /// minutes between two starts (`MaxContainerBackOff`).
@@ -34,7 +35,7 @@ impl Finding {
         let [first, last] = [&self.first_seen, &self.last_seen].map(|it| it.as_ref()?.at);
         let last_blow = rows.iter().filter(|row| self.is_struck_by(row)).map(|row| row.from).max();
         let onset = first.or(last_blow).or(last);
-        rows.sort_by_cached_key(|row| {
+        rows.stable_sort_by_cached_key(|row| {
             let is_quoted = row.lines.iter().any(|line| self.quotes(line));
             let is_timely = onset.is_none_or(|at| at.duration_since(row.until) <= LEAD_TIME);
             let is_own = self.is_struck_by(row);

@@ -7,6 +7,7 @@ use serde::{Serialize, Serializer};
 use super::Timing;
 use crate::{
     bundle::{Citation, Quote},
+    sort::StableSort,
     text::{Untrusted, escape},
 };
 
@@ -72,7 +73,7 @@ impl<T> Claim<T> {
             line: place.line(),
         };
         let mut lines: Vec<CitedLine> = places.into_iter().map(cited).collect();
-        lines.sort();
+        lines.stable_sort();
         lines.dedup();
         (!lines.is_empty()).then_some(Self { about, value, lines })
     }

@@ -5,6 +5,7 @@ use serde_json::{Map, Value, json};
 use sha2::{Digest as _, Sha256};
 
 use super::{Status, finding::Finding, outcome::Gap, report::Verdict};
+use crate::sort::StableSort;
 
 /// Returns the data that the id is computed from, which a fixture's `expected.json` also holds.
 ///
@@ -12,7 +13,7 @@ use super::{Status, finding::Finding, outcome::Gap, report::Verdict};
 /// does not change the id.
 pub fn meaning(verdict: &Verdict, findings: &[Finding], undecided: &[Gap]) -> Value {
     let mut rows: Vec<_> = findings.iter().collect();
-    rows.sort_by(|a, b| (a.code, &a.members, a.state).cmp(&(b.code, &b.members, b.state)));
+    rows.stable_sort_by(|a, b| (a.code, &a.members, a.state).cmp(&(b.code, &b.members, b.state)));
     let rows: Vec<Value> = rows.into_iter().map(finding).collect();
     let mut codes: Vec<_> = undecided.iter().map(|gap| gap.code.as_str()).collect();
     codes.sort_unstable();

@@ -13,6 +13,7 @@ use super::{
     report::Wellbeing,
     scale::{Confidence, Impact, Severity, State},
 };
+use crate::sort::StableSort;
 
 pub use criteria::{Measure, measure};
 
@@ -55,7 +56,7 @@ pub trait Kinship {
 /// Ranks the findings and derives the verdict.
 pub fn rank(mut findings: Vec<Finding>, wellbeing: &Wellbeing, kin: &dyn Kinship) -> Ranked {
     link_causes(&mut findings, kin);
-    findings.sort_by(|a, b| order(a, b, kin));
+    findings.stable_sort_by(|a, b| order(a, b, kin));
     let impact = impact_of(&findings, wellbeing);
     let causes: Vec<&Finding> = findings.iter().filter(|f| f.is_cause()).collect();
     if let Some(first) = causes.first() {

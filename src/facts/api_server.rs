@@ -9,6 +9,7 @@ use crate::{
         etcdctl::Quoted,
         log::When,
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -82,7 +83,7 @@ pub(super) type Collected = (Option<Untrusted>, Option<When>, String, ApiServerF
 
 /// Returns the API servers, sorted by host. A later collection replaces an earlier one.
 pub(super) fn from_files(mut files: Vec<Collected>) -> Vec<ApiServer> {
-    files.sort_by_key(|(host, at, name, _)| {
+    files.stable_sort_by_key(|(host, at, name, _)| {
         (host.clone(), at.and_then(|at| at.instant()), name.clone())
     });
     let mut servers: Vec<ApiServer> = Vec::new();

@@ -13,6 +13,7 @@ use crate::{
         log::When,
         logbook::{Log, Mark, Sighting, Writer},
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -26,7 +27,7 @@ pub(super) fn drop_excerpts(logs: &mut Vec<MemberLog>) {
     let is_log = |log: &MemberLog| log.log.lines > 1 && !log.is_prose;
     let mut longest: Vec<(usize, &MemberLog)> =
         logs.iter().enumerate().filter(|(_, log)| is_log(log)).collect();
-    longest.sort_by_key(|(_, log)| Reverse(log.log.lines));
+    longest.stable_sort_by_key(|(_, log)| Reverse(log.log.lines));
     let mut whole: Vec<IndexedLog<'_>> = Vec::new();
     let mut by_member: BTreeMap<(MemberIndex, &Writer), Vec<usize>> = BTreeMap::new();
     let mut by_line: BTreeMap<&str, Vec<usize>> = BTreeMap::new();

@@ -19,6 +19,7 @@ use crate::{
         log::When,
         metrics::{Exposition, Metric},
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -297,7 +298,7 @@ pub(super) fn measured(
         (gauge(Metric::ProcessStartTime), gauge(Metric::Applied))
     };
     // Undated samples come after dated ones.
-    samples.sort_by_key(|(_, when, sample)| {
+    samples.stable_sort_by_key(|(_, when, sample)| {
         (when.is_none(), when.map(|when| when.sort_key()), when.is_none().then(|| risen(sample)))
     });
     let mut rows: BTreeMap<Option<MemberIndex>, (Option<When>, SampledMetrics)> = BTreeMap::new();

@@ -8,6 +8,7 @@ use crate::{
     bundle::Quote,
     catalog::{messages::Class, msg},
     parse::logbook::{Mark, Sighting},
+    sort::StableSort,
 };
 
 /// Evidence that a member recovered from a fault.
@@ -55,7 +56,7 @@ impl Facts {
             .all_healthy()
             .filter(|answers| is_apart && answers.iter().all(|a| !is_before(a, fault)))?;
         let mut quotes: Vec<Quote> = all.into_iter().map(|a| a.quote.clone()).collect();
-        quotes.sort();
+        quotes.stable_sort();
         Some(Recovery::AllHealthy(quotes))
     }
 

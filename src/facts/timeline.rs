@@ -7,6 +7,7 @@ use super::{Facts, MemberIndex, MemberLog, clocks::Clocks};
 use crate::{
     catalog::messages::{Class, Message},
     parse::logbook::{Mark, Sighting},
+    sort::StableSort,
 };
 
 /// Maximum number of events in the timeline. Only the first and last line of each message count, so
@@ -64,11 +65,11 @@ impl Facts {
                 }
             }
         }
-        out.sort_by(|a, b| a.mark.quote.citation().cmp(b.mark.quote.citation()));
+        out.stable_sort_by(|a, b| a.mark.quote.citation().cmp(b.mark.quote.citation()));
         out.chunk_by_mut(|a, b| a.mark.quote.citation().path() == b.mark.quote.citation().path())
             .for_each(in_order_of_the_file);
         // The sort is stable, so simultaneous events keep their file order.
-        out.sort_by_key(|h| (h.at.is_none(), h.at));
+        out.stable_sort_by_key(|h| (h.at.is_none(), h.at));
         out.truncate(MAX_EVENTS);
         out
     }

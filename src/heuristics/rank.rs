@@ -8,6 +8,7 @@ use crate::{
     catalog::{SignId, Strength, sign},
     line::time::LineTime,
     rules::{CAUSES, Rule, Trait},
+    sort::StableSort,
 };
 
 /// Signs that make mild problems ignorable.
@@ -96,7 +97,7 @@ pub(crate) fn weigh(signs: &Signs<'_>) -> (usize, Vec<(&'static Rule, BTreeSet<S
     let ranking = Ranking { signs, bad: active_problems(signs) };
     let explained = CAUSES.iter().copied().map(|cause| (cause, ranking.explains(cause)));
     let mut causes: Vec<_> = explained.filter(|(_, signs)| !signs.is_empty()).collect();
-    causes.sort_by_cached_key(|(cause, _)| ranking.rank(cause));
+    causes.stable_sort_by_cached_key(|(cause, _)| ranking.rank(cause));
     (ranking.bad.len(), causes)
 }
 
@@ -149,7 +150,7 @@ impl Ranking<'_, '_> {
                 || !is_against && (is_suggested || self.is_pointed_to(cause))
         };
         let mut candidates: Vec<&Rule> = CAUSES.iter().copied().filter(is_candidate).collect();
-        candidates.sort_by_cached_key(|cause| self.rank(cause));
+        candidates.stable_sort_by_cached_key(|cause| self.rank(cause));
         // Signs that the most likely cause does not explain go to the next one.
         let mut named: Vec<&Rule> = Vec::new();
         let mut left = self.bad.clone();
@@ -173,7 +174,7 @@ impl Ranking<'_, '_> {
         let mut others: Vec<&Rule> = CAUSES.iter().copied().filter(is_new).collect();
         let directly =
             |cause: &Rule| cause.signs.directly.iter().filter(|at| left.contains(at)).count();
-        others.sort_by_key(|cause| {
+        others.stable_sort_by_key(|cause| {
             Reverse((directly(cause), self.explains(cause).intersection(&left).count()))
         });
         leads.extend(others);

@@ -30,6 +30,7 @@ use stored::Stored;
 
 use crate::{
     bundle::{Citation, Line, Quote},
+    sort::StableSort,
     text::Untrusted,
 };
 use exposition::{Labels, Parsed, PreviousSample};
@@ -477,7 +478,7 @@ impl Exposition {
         let samples = metric.names().iter().flat_map(suffixed).flatten();
         let mut values: Vec<&Untrusted> =
             samples.filter_map(|sample| sample.label(label)).collect();
-        values.sort();
+        values.stable_sort();
         values.dedup();
         values
     }
@@ -489,7 +490,7 @@ impl Exposition {
             [main, "_sum", "_count"].map(|suffix| self.family(&format!("{}{suffix}", name.name)));
         let mut samples: Vec<&Sample> =
             families.into_iter().flatten().filter(|sample| sample.has(filter)).collect();
-        samples.sort_by(|a, b| a.quote.citation().cmp(b.quote.citation()));
+        samples.stable_sort_by(|a, b| a.quote.citation().cmp(b.quote.citation()));
         let Some(first) = samples.first() else { return Vec::new() };
         if !samples.iter().all(|sample| sample.is_same_series(first)) {
             return Vec::new();

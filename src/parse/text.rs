@@ -36,6 +36,7 @@ use super::{
 };
 use crate::{
     bundle::{Line, OwnedLine},
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -440,7 +441,7 @@ impl Reader {
             self.extract.passages.push(Passage { typed, metrics, ..Passage::default() });
         }
         self.extract.measured.extend(self.alerts.finish());
-        self.extract.measured.sort_unstable_by_key(|lines| *lines.start());
+        self.extract.measured.stable_sort_by_key(|lines| *lines.start());
         self.extract.commands = self.commands.rows().to_vec();
         self.extract
     }

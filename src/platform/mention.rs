@@ -6,6 +6,7 @@ use std::{cmp::Reverse, sync::LazyLock};
 use super::{Kind, Platform, platforms};
 use crate::{
     automaton::{Automaton, Sieve},
+    sort::StableSort,
     text::is_number,
 };
 
@@ -121,7 +122,7 @@ impl Platform {
         };
         let mut found: Vec<_> = FINDER.find_all(text).collect();
         // The longest match wins: `OKD 1.5` is a different platform than `OKD`.
-        found.sort_unstable_by_key(|(_, range)| (range.start, Reverse(range.end)));
+        found.stable_sort_by_key(|(_, range)| (range.start, Reverse(range.end)));
         found.dedup_by(|(_, later), (_, kept)| later.start < kept.end);
         let words = found.into_iter().filter(|(_, range)| is_word(range.start, range.end));
         words.filter_map(|(at, _)| NAMES.get(at)).map(|(_, id)| *id).collect()

@@ -10,6 +10,7 @@ use super::{
     format::{Header, Origin},
     metrics::{SERVER_ID, Sums, Uses, is_member_id},
 };
+use crate::sort::StableSort;
 
 /// The points that are kept, at 16 bytes each: two weeks of three members at 30 s.
 const MAX_POINTS: usize = 8_000_000;
@@ -165,7 +166,7 @@ impl Columns {
     /// Instances without a metric of etcd are left out.
     pub fn into_recordings(mut self) -> Vec<(Header, Vec<Sample>)> {
         for points in self.targets.values_mut().flat_map(|target| target.series.values_mut()) {
-            points.sort_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
+            points.stable_sort_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
             points.dedup_by_key(|point| point.0);
         }
         let mut members: BTreeMap<&str, Vec<&Target>> = BTreeMap::new();
@@ -205,7 +206,7 @@ fn recording_of(
     max_samples: usize,
 ) -> Option<(Header, Vec<Sample>)> {
     let mut targets = targets.to_vec();
-    targets.sort_by_key(|target| Reverse(target.point_count()));
+    targets.stable_sort_by_key(|target| Reverse(target.point_count()));
     let (mut samples, mut step_ms) = (Vec::<Sample>::new(), 0);
     for target in &targets {
         let (mut more, own_step_ms) = target.samples(max_samples);
@@ -217,7 +218,7 @@ fn recording_of(
             step_ms = step_ms.max(own_step_ms);
         }
         samples.append(&mut more);
-        samples.sort_by_key(|sample| sample.at_ms);
+        samples.stable_sort_by_key(|sample| sample.at_ms);
         samples.drain(..samples.len().saturating_sub(max_samples));
     }
     let header = Header {

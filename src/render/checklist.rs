@@ -15,6 +15,7 @@ use super::{
 };
 use crate::{
     diagnosis::{Check, CheckResult, Checklist, Diagnosis, Severity, State},
+    sort::StableSort,
     text::escape,
     words::{Values, Words, fill},
 };
@@ -119,7 +120,7 @@ fn grouped(checks: &[&Check], words: &Words) -> Vec<(CheckResult, [String; 3])> 
     for group in checks.chunk_by(|a, b| a.group == b.group) {
         let mut group = group.to_vec();
         let key = |check: &Check| (result(check, words), check.missing.clone());
-        group.sort_by_cached_key(|it| {
+        group.stable_sort_by_cached_key(|it| {
             (it.result != CheckResult::Failed, it.result != CheckResult::Passed, key(it))
         });
         for same in group.chunk_by(|a, b| key(a) == key(b)) {

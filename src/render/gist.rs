@@ -3,6 +3,7 @@
 use serde_json::{Map, Value};
 
 use super::units::bytes;
+use crate::sort::StableSort;
 
 /// Fields of a zap record that are not listed after the message.
 const OMITTED_FIELDS: &[&str] =
@@ -213,7 +214,7 @@ fn structured(line: &str) -> Option<String> {
     reasons().for_each(|reason| out.push_str(&format!(": {}", shown(reason))));
     let is_other = |name: &str| !OMITTED_FIELDS.contains(&name) && !REASONS.contains(&name);
     let mut others: Vec<_> = fields.iter().filter(|(name, _)| is_other(name)).collect();
-    others.sort_by_key(|(name, _)| !DURATIONS.contains(&name.as_str()));
+    others.stable_sort_by_key(|(name, _)| !DURATIONS.contains(&name.as_str()));
     let others: Vec<String> =
         others.into_iter().map(|(name, value)| format!("{name}={}", shown(value))).collect();
     if !others.is_empty() {

@@ -13,6 +13,7 @@ use crate::{
     diagnosis::{Confidence, Finding, Risk, State, Step},
     facts::{Facts, MemberIndex},
     platform::COLLECT,
+    sort::StableSort,
     words::{Words, fill},
 };
 
@@ -156,7 +157,7 @@ impl Manual<'_> {
             Some(Shown::Active) | None => "Do",
         };
         let mut order = ORDER;
-        order.sort_by_key(|name| (*name != "Means", *name != before_steps));
+        order.stable_sort_by_key(|name| (*name != "Means", *name != before_steps));
         let sections = sections(self.rule.words_in(words));
         let mut is_set_up = false;
         for name in order {

@@ -6,6 +6,7 @@ use super::{Trait, episode_sentence::span, has_trait};
 use crate::{
     diagnosis::{Code, ComingUp, Finding, Hazard, Risk, Severity, State},
     facts::Facts,
+    sort::StableSort,
     words::{Values, Words, fill},
 };
 
@@ -57,7 +58,9 @@ pub fn coming_up(findings: &[Finding], facts: &Facts) -> Vec<ComingUp> {
         }
     };
     let mut rows: Vec<ComingUp> = findings.iter().filter(|one| is_risk(one)).map(row).collect();
-    rows.sort_by_key(|row| (row.severity == Severity::Info, row.seconds_left.unwrap_or(i64::MAX)));
+    rows.stable_sort_by_key(|row| {
+        (row.severity == Severity::Info, row.seconds_left.unwrap_or(i64::MAX))
+    });
     rows
 }
 

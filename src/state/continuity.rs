@@ -17,6 +17,7 @@ use crate::{
     catalog::msg,
     facts::{Facts, MemberIndex},
     parse::metrics::Metric,
+    sort::StableSort,
 };
 
 /// The relation of the present data to that of an earlier bundle. Members are those of the later
@@ -74,7 +75,7 @@ pub fn decide(old: &Facts, new: &Facts, since: Timestamp) -> Decision {
     let mut live = each_copy(new, &now);
     live.retain(|copy| copy.content == Content::Live && copy.revision.is_some() && copy.is_member);
     live.retain(|copy| !is_learner(new, copy.member));
-    live.sort_by_key(|copy| std::cmp::Reverse(copy.revision_number()));
+    live.stable_sort_by_key(|copy| std::cmp::Reverse(copy.revision_number()));
     let holders = holders(old, &before, &emptied);
     let had_data = emptied.iter().any(|copy| before.has_begun_anew(copy.member));
     let pair = Pair { old, new, since, holders, emptied, had_data, live };
@@ -114,7 +115,7 @@ fn holders<'c, 'f>(
     let is_seen = |it: &DataCopy<'_>| it.index.is_some() || facts.data_place(it.member).is_some();
     all.retain(|copy| copy.has_writes() || is_seen(copy) && !copy.holds_nothing(facts));
     all.retain(|copy| emptied.iter().all(|other| other.member != copy.member));
-    all.sort_by_key(|copy| std::cmp::Reverse((copy.revision_number(), copy.index)));
+    all.stable_sort_by_key(|copy| std::cmp::Reverse((copy.revision_number(), copy.index)));
     let Some(best) = all.first().copied() else { return all };
     all.retain(|copy| !matches!(best.relation(copy, facts), Relation::Lacks | Relation::Foreign));
     all

@@ -21,6 +21,7 @@ use crate::{
             bursts::{MAX_GAP, SLOW_REQUESTS},
         },
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -138,7 +139,7 @@ impl<'f> Episode<'f> {
 /// Sorts episodes, and joins those that are at most `gap` apart.
 pub fn joined(mut episodes: Vec<Episode<'_>>, gap: SignedDuration) -> Vec<Episode<'_>> {
     let key = When::sort_key_among(&mut episodes.iter().map(|episode| episode.from));
-    episodes.sort_by_cached_key(|episode| key(episode.from));
+    episodes.stable_sort_by_cached_key(|episode| key(episode.from));
     let mut out: Vec<Episode<'_>> = Vec::new();
     for episode in episodes {
         let Some(last) = out.last_mut().filter(|last| last.is_near(&episode, gap)) else {

@@ -12,6 +12,7 @@ use crate::{
         log::When,
         logbook::{Mark, Sighting, bursts::SLOW_REQUESTS},
     },
+    sort::StableSort,
 };
 
 /// The messages logged once per start: by zap, and by older releases.
@@ -180,7 +181,7 @@ pub fn is_at_least(later: &When, earlier: &When, span: SignedDuration) -> bool {
 /// Sorts dates, also across New Year.
 pub fn in_order(mut times: Vec<When>) -> Vec<When> {
     let key = When::sort_key_among(&mut times.iter().copied());
-    times.sort_by_key(|when| key(*when));
+    times.stable_sort_by_key(|when| key(*when));
     times
 }
 

@@ -21,6 +21,7 @@ use crate::{
         SeparateClusters, Severity, State, Upgrade,
     },
     facts::{Facts, MemberIndex},
+    sort::StableSort,
     text::Untrusted,
     words::{UpgradeWords, Values, Words, fill},
 };
@@ -115,7 +116,7 @@ impl Check<'_> {
         }
         // Unmet requirements come first. The sort is stable, so the order of the checks is
         // otherwise kept.
-        requirements.sort_by_key(|requirement| std::cmp::Reverse(requirement.state));
+        requirements.stable_sort_by_key(|requirement| std::cmp::Reverse(requirement.state));
         let answer = requirements.first().map_or(Readiness::CannotTell, |first| first.state);
         let first = requirements.first().map(|first| first.says.clone()).unwrap_or_default();
         let series = format!("{}.{}", self.to.major, self.to.minor.saturating_sub(1));

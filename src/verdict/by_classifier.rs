@@ -13,6 +13,7 @@ use crate::{
     diagnosis::{Code, Confidence, Gap, Severity},
     heuristics::{MAX_LEADS, ReportFeatures, weigh},
     rules::{self, Nature, Rule, Trait, has_read, is_gateway_only_rejected_client},
+    sort::StableSort,
     state::{present::shutdown, witness::Witness},
 };
 
@@ -345,7 +346,7 @@ fn merge_refuted_quorum_loss(chances: &mut [(Code, f64)], similar: &ReportFeatur
             .and_then(|at| chances.get_mut(at))
             .map_or(0.0, |(_, chance)| std::mem::take(chance));
         chances.get_mut(away).into_iter().for_each(|(_, chance)| *chance += lost);
-        chances.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
+        chances.stable_sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
     }
 }
 
@@ -361,6 +362,6 @@ fn boost_current_cause(
         .for_each(|(_, chance)| *chance *= factor);
     let whole: f64 = chances.iter().map(|(_, chance)| chance).sum();
     chances.iter_mut().for_each(|(_, chance)| *chance /= whole);
-    chances.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
+    chances.stable_sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
     chances
 }

@@ -4,6 +4,7 @@ use super::{Change, VerdictBuilder};
 use crate::{
     diagnosis::{Finding, Impact},
     rules::risks::{SECONDS_LEFT, is_superseded},
+    sort::StableSort,
 };
 
 impl VerdictBuilder<'_> {
@@ -12,7 +13,8 @@ impl VerdictBuilder<'_> {
     pub(super) fn add_risks(&mut self) {
         let mut risks = std::mem::take(&mut self.risks);
         risks.retain(|risk| !is_superseded(risk, &self.ranked.findings));
-        risks.sort_by_key(|risk| risk.numbers.get(SECONDS_LEFT).copied().unwrap_or(i64::MAX));
+        risks
+            .stable_sort_by_key(|risk| risk.numbers.get(SECONDS_LEFT).copied().unwrap_or(i64::MAX));
         let (warnings, notes): (Vec<_>, Vec<_>) = risks.into_iter().partition(Finding::is_cause);
         let is_sound = self.is_healthy() && self.ranked.impact <= Impact::Unknown;
         let is_free = is_sound || self.ranked.primary.is_none() && !self.is_troubled;

@@ -8,6 +8,7 @@ use crate::{
     facts::MemberLog,
     heuristics::{MAX_LEADS, weigh},
     rules::{self, Rule, RuleRelations, health::complaints, lines_of},
+    sort::StableSort,
 };
 
 /// Maximum number of evidence lines shown for a question.
@@ -32,7 +33,7 @@ impl VerdictBuilder<'_> {
             !is_answered(gap, &self.ranked.findings)
                 && leads.iter().all(|lead| lead.code != gap.code)
         });
-        open.sort();
+        open.stable_sort();
         open.dedup();
         // If members answered, the rules' questions come before leads from single lines.
         let place = if facts.has_answers() { open.len() } else { 0 };

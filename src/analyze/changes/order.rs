@@ -8,6 +8,7 @@ use crate::{
     analyze::Evidence,
     facts::{Facts, address_of, is_local},
     parse::etcdctl::hex_id,
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -71,7 +72,7 @@ pub fn add_earlier(
         check_cluster(name, &old.facts, &new.facts)?;
         check_order(name, &old.facts, &new.facts)?;
     }
-    earlier.sort_by_cached_key(|(_, old)| {
+    earlier.stable_sort_by_cached_key(|(_, old)| {
         (old.facts.latest_instant(), old.digest.as_str().to_owned())
     });
     let latest = earlier.pop().map(|(_, old)| old);
@@ -82,7 +83,7 @@ pub fn add_earlier(
         all.append(&mut facts.earlier_facts);
         all.push(facts);
     }
-    all.sort_by_cached_key(|facts| facts.latest_instant());
+    all.stable_sort_by_cached_key(|facts| facts.latest_instant());
     Ok(latest)
 }
 

@@ -4,6 +4,7 @@ use std::{cmp::Reverse, time::Duration};
 
 use crate::{
     diagnosis::{Importance, MsRange},
+    sort::StableSort,
     state::story::Happening,
 };
 
@@ -75,9 +76,9 @@ pub(super) fn choose(happenings: &[Happening], whole: MsRange) -> (Vec<Episode>,
     // The first trouble may show the cause, and the last one the present state.
     let mut troubles = all.iter().filter(|it| it.importance >= Importance::Trouble);
     let ends = [troubles.next(), troubles.next_back()].map(|it| it.map(|it| it.range));
-    all.sort_by_key(|it| Reverse((ends.contains(&Some(it.range)), it.rank())));
+    all.stable_sort_by_key(|it| Reverse((ends.contains(&Some(it.range)), it.rank())));
     let omitted = all.len().saturating_sub(MAX_EPISODES);
     all.truncate(MAX_EPISODES);
-    all.sort_by_key(|it| it.range);
+    all.stable_sort_by_key(|it| it.range);
     (all, omitted)
 }

@@ -18,6 +18,7 @@ use crate::{
     },
     facts::{Facts, Series, clocks::Clocks},
     recording::{Interval, Signal, format::Origin},
+    sort::StableSort,
     state::story::{Batch, Happening, Track, Tracks, Who, happenings},
     text::Untrusted,
 };
@@ -154,11 +155,11 @@ fn subjects(facts: &Facts, tracks: BTreeMap<Who, Track>) -> Vec<Subject<'_>> {
     }
     let mut subjects = Vec::new();
     for ((_, key), mut subject) in grouped {
-        subject.series.sort_by_key(|series| (series.origin, series.step_ms));
+        subject.series.stable_sort_by_key(|series| (series.origin, series.step_ms));
         subject.series.truncate(MAX_SERIES);
         subjects.push(Subject { key, ..subject });
     }
-    subjects.sort_by_cached_key(|it| {
+    subjects.stable_sort_by_cached_key(|it| {
         (!it.series.iter().any(|series| is_of_etcd(series)), it.track.logged.is_none())
     });
     subjects

@@ -15,6 +15,7 @@ use crate::{
         log_record::Dating,
     },
     facts::clocks::Clocks,
+    sort::StableSort,
 };
 
 /// The memory for the lines from which those of the windows are chosen: about 150,000 of etcd's.
@@ -106,7 +107,7 @@ struct Choice {
 impl Choice {
     fn finish(self, is_incomplete: bool) -> WindowLines {
         let mut kept: Vec<_> = self.kept.into_iter().collect();
-        kept.sort_by_key(|(rank, _)| rank.position);
+        kept.stable_sort_by_key(|(rank, _)| rank.position);
         let left_out = self.seen.saturating_sub(kept.len() as u64);
         WindowLines {
             lines: kept.into_iter().map(|(_, line)| line).collect(),

@@ -1,6 +1,7 @@
 //! Finds out how the files of each owner fit together: which one continues which, and which overlap.
 
 use super::{SECOND, file::SortedFile, order::Stream, owners::Owner, runs::NO_TIME};
+use crate::sort::StableSort;
 
 /// The time of a stream without any date. Its lines come last.
 pub(super) const AT_THE_END: i64 = i64::MAX;
@@ -53,7 +54,7 @@ pub(super) fn join(files: &[SortedFile]) -> Vec<Joined> {
             all.push((joined, file));
         }
     }
-    all.sort_by(|(a, x), (b, y)| {
+    all.stable_sort_by(|(a, x), (b, y)| {
         (&a.stream.owner, &x.rotation).cmp(&(&b.stream.owner, &y.rotation))
     });
     // A copy may lack the lines that name its member.
@@ -64,7 +65,7 @@ pub(super) fn join(files: &[SortedFile]) -> Vec<Joined> {
         streams
             .chunk_by_mut(|(_, a), (_, b)| a.rotation.log == b.rotation.log)
             .for_each(date_by_name);
-        streams.sort_by_key(|(it, _)| (it.stream.latest_first, it.stream.last));
+        streams.stable_sort_by_key(|(it, _)| (it.stream.latest_first, it.stream.last));
         for at in 0..streams.len() {
             if let (earlier, [next, later @ ..]) = streams.split_at_mut(at) {
                 let earlier = earlier.get(at.saturating_sub(MAX_SEARCHED)..).unwrap_or_default();

@@ -21,6 +21,7 @@ use crate::{
     bundle::Scratch,
     diagnosis::log_record::{IdNames, LineCounts, LogRecord, RecordBody},
     facts::Facts,
+    sort::StableSort,
     text::{Untrusted, escape},
 };
 
@@ -74,7 +75,7 @@ impl Cursor<'_> {
 
 impl MergedLines {
     pub(super) fn new(job: Job<'_>, mut files: Vec<SortedFile>, evidence: &Evidence) -> Self {
-        files.sort_by(|a, b| a.path.cmp(&b.path));
+        files.stable_sort_by(|a, b| a.path.cmp(&b.path));
         let show = |joined: Joined| {
             let path = files.get(joined.place.0).map_or("", |file| &file.path);
             let label = match &joined.stream.owner {

@@ -5,6 +5,7 @@ use std::{io, ops::Range};
 use crate::{
     bundle::{NoRoom, Scratch},
     diagnosis::{excerpts::LineLevel, log_record::Dating},
+    sort::StableSort,
 };
 
 /// The time of a line that has none yet.
@@ -117,7 +118,7 @@ impl RunWriter {
         scratch: &Scratch,
         owner: impl Fn(u8) -> O,
     ) -> Result<(), NoRoom> {
-        self.held.sort_by_key(|held| (held.opening_of, held.time, owner(held.stream)));
+        self.held.stable_sort_by_key(|held| (held.opening_of, held.time, owner(held.stream)));
         let stored = self.held.chunk_by(|a, b| a.opening_of == b.opening_of).try_for_each(|run| {
             self.sorted.clear();
             for held in run {

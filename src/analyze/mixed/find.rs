@@ -6,6 +6,7 @@ use super::views::{Proof, View, Views};
 use crate::{
     analyze::same_cluster::related,
     facts::{Facts, Member, SeparateCluster, is_member_host},
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -26,7 +27,8 @@ impl Views {
         // The files of a host's second etcd are in no fact. Its pods still are, by their state.
         views.retain(|view| view.pod.is_some() || !facts.foreign_logs.contains_key(&view.path));
         views.extend(facts.instances.iter().map(|instance| View::of_instance(instance, facts)));
-        views.sort_by_key(|view| view.proof.as_ref().map_or((1, None), |it| (0, Some(it.0))));
+        views
+            .stable_sort_by_key(|view| view.proof.as_ref().map_or((1, None), |it| (0, Some(it.0))));
         views.truncate(MAX_VIEWS);
         let group = |(id, places): (Option<u64>, Vec<usize>)| {
             Group::of(id, places.iter().filter_map(|at| views.get(*at)).collect())
@@ -42,7 +44,9 @@ impl Views {
         if clusters.len() < 2 || clusters.iter().all(|cluster| cluster.id.is_none()) {
             return Vec::new();
         }
-        clusters.sort_by_key(|it| (it.alarms.is_empty(), it.id.is_none(), it.id, it.host.clone()));
+        clusters.stable_sort_by_key(|it| {
+            (it.alarms.is_empty(), it.id.is_none(), it.id, it.host.clone())
+        });
         clusters
     }
 }

@@ -9,6 +9,7 @@ use super::moved;
 use crate::{
     diagnosis::{Importance, StoryKind, axis::Window},
     parse::logbook::bursts::MAX_GAP,
+    sort::StableSort,
     state::story::Happening,
 };
 
@@ -24,7 +25,7 @@ pub(super) fn beginning(all: &[Happening], asked: Window, earliest: Timestamp) -
     let mut troubles: Vec<&Happening> = all.iter().filter(|it| is_trouble(it)).collect();
     let own = troubles.iter().filter(|it| asked.overlaps(it.from, it.until));
     let Some(began) = own.map(|it| it.from).min() else { return earliest };
-    troubles.sort_by_key(|it| Reverse(it.until));
+    troubles.stable_sort_by_key(|it| Reverse(it.until));
     let mut since = moved(began, -MAX_GAP);
     for trouble in troubles {
         if trouble.until < since {
@@ -47,7 +48,7 @@ pub(super) fn candidates(all: &[Happening], asked: Window, near: Window) -> Vec<
     cuts.extend(worst.filter(|it| !has_logged_end(it)).map(|it| it.until));
     cuts.push(asked.until);
     cuts.retain(|at| first.from.max(near.since) <= *at && *at < near.until);
-    cuts.sort_by_key(|at| Reverse(*at));
+    cuts.stable_sort_by_key(|at| Reverse(*at));
     cuts.dedup();
     cuts
 }
@@ -73,7 +74,7 @@ fn before_recoveries(all: &[Happening], began: Timestamp, asked: Window) -> Vec<
     let ends = recoveries.map(|it| it.from);
     let mut stretches: Vec<_> = std::iter::once(began).chain(ends.clone()).zip(ends).collect();
     stretches.retain(|(from, until)| until.duration_since(*from) > BEFORE_RECOVERY);
-    stretches.sort_by_key(|(from, until)| {
+    stretches.stable_sort_by_key(|(from, until)| {
         Reverse((asked.overlaps(*from, *until), until.duration_since(*from)))
     });
     stretches

@@ -14,6 +14,7 @@ use crate::{
     },
     facts::{Facts, MemberIndex, clocks::Clocks},
     line::{date, stamp::When},
+    sort::StableSort,
     state::{
         claims::LoggedStates,
         limits::START_GRACE,
@@ -261,7 +262,7 @@ fn joined(all: Vec<Finding>) -> Vec<Finding> {
             continue;
         };
         same.members.extend(finding.members);
-        same.members.sort();
+        same.members.stable_sort();
         same.members.dedup();
         same.evidence.extend(finding.evidence);
         same.links.extend(finding.links);

@@ -17,6 +17,7 @@ use super::{
 use crate::{
     diagnosis::{Importance, StoryKind},
     parse::logbook::bursts::MAX_GAP,
+    sort::StableSort,
     state::{
         limits::{MIN_RECURRENCES, QUIET_TIME},
         story::Happening,
@@ -112,7 +113,7 @@ pub(super) fn fold<'h>(
         kept.extend(groups.by_ref().take(room));
         left_out.extend(groups);
     }
-    kept.sort_by_key(|group| (group.first.from, group.first.kind));
+    kept.stable_sort_by_key(|group| (group.first.from, group.first.kind));
     (kept, left_out)
 }
 
@@ -151,7 +152,7 @@ fn fold_longest(threads: &mut [Thread<'_>], round: Round) {
 fn ranked<'h>(threads: &[Thread<'h>], quoted: &Quoted<'_>) -> Vec<Group<'h>> {
     let mut groups: Vec<_> =
         threads.iter().flat_map(Thread::groups).filter_map(Group::new).collect();
-    groups.sort_by_cached_key(|group| {
+    groups.stable_sort_by_cached_key(|group| {
         let is_quoted = group.all.iter().any(|it| quoted.has(it));
         let size = (group.longest(), group.count(), group.first.from);
         (!is_quoted, Reverse(group.importance()), group.first.kind, Reverse(size))

@@ -18,6 +18,7 @@ use crate::{
     },
     facts::{Facts, clocks::Clocks},
     parse::logbook::events::EventKind,
+    sort::StableSort,
     state::{
         limits::CURRENT_FAULT_WINDOW,
         story::{Detail, Happening, Who, happenings, happenings_in, log_gaps},
@@ -82,7 +83,7 @@ fn refine(all: &mut Vec<Happening>, finer: Vec<Happening>) {
     let coarse: BTreeSet<StoryKind> = all.iter().filter(|it| it.is_coarse()).map(source).collect();
     all.retain(|it| !coarse.contains(&source(it)) || matches!(it.detail, Detail::Series(_)));
     all.extend(finer.into_iter().filter(|it| coarse.contains(&source(it))));
-    all.sort_by(|a, b| (a.from, a.kind, &a.who).cmp(&(b.from, b.kind, &b.who)));
+    all.stable_sort_by(|a, b| (a.from, a.kind, &a.who).cmp(&(b.from, b.kind, &b.who)));
 }
 
 /// Returns the whole story on one screen, and the few rows that tell most of it.
@@ -117,7 +118,7 @@ pub(super) fn of_report(
         teller.happenings.retain(|it| !is_episode(it.kind));
         if let Some(other) = teller.best_rows(1, lead, words).pop() {
             fewer.push(other);
-            fewer.sort_by_key(|row| row.from);
+            fewer.stable_sort_by_key(|row| row.from);
             rows = fewer;
         }
     }
@@ -208,7 +209,7 @@ impl<'a> Teller<'a> {
         let mut all: Vec<&StoryRow> = rows.iter().chain(others.iter().flatten()).collect();
         lead.sort_by_bearing(&mut all);
         all.truncate(count);
-        all.sort_by_key(|row| (row.from, row.kind));
+        all.stable_sort_by_key(|row| (row.from, row.kind));
         all.into_iter().cloned().collect()
     }
 

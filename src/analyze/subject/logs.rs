@@ -20,6 +20,7 @@ use crate::{
         extract::Extract,
         logbook::{Log, Mark, Sighting, Writer, is_etcd},
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -88,7 +89,7 @@ pub(super) fn drop_shared_wordings(text: &mut ReadText) {
         log.retain(counts);
         log.sightings().next().is_some()
     });
-    lines.sort_by_key(|range| *range.start());
+    lines.stable_sort_by_key(|range| *range.start());
     if let Some(signs) = &mut text.signs {
         signs.leave_out(&lines);
     }

@@ -17,7 +17,7 @@ use super::{
     fit::Fit,
     template::{MIN_CUT_BYTES, Template, pieces},
 };
-use crate::haystack::Haystack;
+use crate::{haystack::Haystack, sort::StableSort};
 
 /// The wordings of one form, with indexes for finding the candidates for a text.
 pub(super) struct Templates {
@@ -60,7 +60,7 @@ impl Templates {
         // The longest is added last and tried first: if it fits, few others need to be tried.
         let mut order: Vec<(usize, &'static str)> =
             templates.iter().map(|it| it.wording.text).enumerate().collect();
-        order.sort_unstable_by_key(|(_, text)| text.len());
+        order.stable_sort_by_key(|(_, text)| text.len());
         for (place, text) in order {
             // Only the key matters, so the end of a long literal is not searched for.
             if text
@@ -122,7 +122,7 @@ impl Templates {
             places.insert(at);
         });
         let mut likely: Vec<_> = places.into_iter().filter_map(|at| self.get(at)).collect();
-        likely.sort_by_key(|template| std::cmp::Reverse(template.weight));
+        likely.stable_sort_by_key(|template| std::cmp::Reverse(template.weight));
         likely
     }
 
@@ -266,7 +266,7 @@ fn exact_wordings() -> ByMsg {
     let weight =
         |wording: &Wording| wording.needs.iter().map(|(_, text)| text.len()).sum::<usize>();
     for wordings in exact.values_mut() {
-        wordings.sort_by_key(|(_, wording)| std::cmp::Reverse(weight(wording)));
+        wordings.stable_sort_by_key(|(_, wording)| std::cmp::Reverse(weight(wording)));
     }
     exact
 }

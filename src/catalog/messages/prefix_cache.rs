@@ -8,6 +8,7 @@ use super::{
     find::{MAX_PREFIXES, after_prefix, word_end},
     template::Template,
 };
+use crate::sort::StableSort;
 
 /// The number of leading bytes that determine a text's candidate wordings: a prefix, a first word,
 /// and the catalog's longest key.
@@ -203,7 +204,7 @@ fn wordings(text: &str) -> (Vec<(usize, &'static Template)>, usize) {
         rest = after_prefix(start);
     }
     // Among wordings of equal weight, the one after fewer prefixes wins, and then the first one.
-    found.sort_by_key(|(from, wording)| (std::cmp::Reverse(wording.weight), *from));
+    found.stable_sort_by_key(|(from, wording)| (std::cmp::Reverse(wording.weight), *from));
     (found, examined)
 }
 

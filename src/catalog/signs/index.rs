@@ -4,7 +4,10 @@
 use std::borrow::Cow;
 
 use super::pattern::Text;
-use crate::haystack::{Haystack, trigram_slots};
+use crate::{
+    haystack::{Haystack, trigram_slots},
+    sort::StableSort,
+};
 
 /// The index of a text in the table.
 pub type TextId = u16;
@@ -198,7 +201,7 @@ fn beginnings(texts: Texts<'_>) -> Vec<TextId> {
         .filter(|(text, _)| is_distinctive(text))
         .map(|(text, at)| (text.key(), at))
         .collect();
-    all.sort();
+    all.stable_sort();
     all.into_iter().map(|(_, at)| at).collect()
 }
 

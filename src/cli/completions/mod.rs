@@ -13,6 +13,7 @@ use super::{Exit, output::Output};
 use crate::{
     platform::platforms,
     rules::{RULES, procedures::PROCEDURES},
+    sort::StableSort,
 };
 
 /// For which shell.
@@ -117,7 +118,7 @@ pub(super) fn options_with_value(program: &Command) -> Vec<String> {
     let all = std::iter::once(program).chain(commands(program)).flat_map(options);
     let mut all: Vec<String> =
         all.filter(|option| takes_value(option)).flat_map(spellings).collect();
-    all.sort();
+    all.stable_sort();
     all.dedup();
     all
 }

@@ -11,6 +11,7 @@ use crate::{
     diagnosis::{Diagnosis, axis::Window},
     facts::clocks::Clocks,
     render::log_lines::{self, LineFormat, LineWriter},
+    sort::StableSort,
     text::escape,
     words::{Values, Words, fill},
 };
@@ -78,7 +79,7 @@ pub(super) fn print_cited(
     let names = &reading.evidence.facts.input_names;
     let mut places = analyze::find_cited(reading, typed, &request.members);
     let refusal = if places.is_empty() { says.no_file } else { says.no_line };
-    places.sort_by_cached_key(|place| !is_quoted(&request.diagnosis, place));
+    places.stable_sort_by_cached_key(|place| !is_quoted(&request.diagnosis, place));
     let quoted = places.partition_point(|place| is_quoted(&request.diagnosis, place));
     let shown = if quoted > 0 { quoted } else { places.len() };
     let others = places.split_off(shown.min(MAX_SHOWN_FILES));

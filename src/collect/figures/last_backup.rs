@@ -12,6 +12,7 @@ use super::{ListedFile, Message, NoFigures, Reading, Worker, backup, member::ope
 use crate::{
     bundle::RowState,
     collect::now,
+    sort::StableSort,
     storage::figures::{BackupTimes, Figure, FileKind, Unread},
     text::without_errno,
 };
@@ -97,7 +98,7 @@ pub(super) fn read(
 ) -> Result<Vec<Reading>, NoFigures> {
     let listed_unix = now().as_second();
     let mut found = list(&source.folders)?;
-    found.sort_by(|a, b| (b.0, &b.1.path).cmp(&(a.0, &a.1.path)));
+    found.stable_sort_by(|a, b| (b.0, &b.1.path).cmp(&(a.0, &a.1.path)));
     let is_settled = |time: i64| time.abs_diff(listed_unix) >= SETTLE_SECS.unsigned_abs();
     let Some((newest, file)) = found.iter().find(|it| is_settled(it.0)) else {
         let is_empty = source.is_given && found.is_empty();

@@ -23,6 +23,7 @@ use super::{ListedFile, NoFigures, POLL_INTERVAL, RUNNING_REASON, Reading, Worke
 use crate::{
     bundle::RowState,
     collect::{plan::file_name, row::clock, site::is_alive},
+    sort::StableSort,
     storage::{
         self, FileSlice,
         figures::{FileKind, Unread},
@@ -160,7 +161,7 @@ fn list(folders: &MemberFolders) -> Result<Vec<ListedFile>, NoFigures> {
         let database = is_database.then_some(FileKind::Database);
         database.or_else(|| name.ends_with(".snap").then_some(FileKind::RaftSnapshot))
     })?);
-    files.sort_by_key(|file| {
+    files.stable_sort_by_key(|file| {
         (file.kind != FileKind::Wal, file.kind == FileKind::Database, file.path.clone())
     });
     Ok(files)

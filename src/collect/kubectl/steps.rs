@@ -1,9 +1,12 @@
 //! Turns the pod rows of the collection table into steps.
 
 use super::{ASK_HOSTS, NO_POD, Pod, tool};
-use crate::collect::{
-    Options, Plan, Site, Step, StepAction, When,
-    plan::{self, file_name, table::PlanValues},
+use crate::{
+    collect::{
+        Options, Plan, Site, Step, StepAction, When,
+        plan::{self, file_name, table::PlanValues},
+    },
+    sort::StableSort,
 };
 
 /// The reason recorded in place of a query to a pod with unknown settings.
@@ -91,7 +94,7 @@ impl Plan {
         self.steps.extend(plan::table::steps(options, &values));
         // Move all second samples to the end. Otherwise those of the pods would directly follow
         // their first samples.
-        self.steps.sort_by_key(|step| step.when == When::AfterInterval);
+        self.steps.stable_sort_by_key(|step| step.when == When::AfterInterval);
         pods.iter().for_each(|pod| self.withheld.merge(&pod.withheld));
         self.found.push(found);
     }

@@ -6,7 +6,10 @@ use super::{
     Options, Plan, Site, Step, StepAction, file_name,
     table::{self, PlanValues},
 };
-use crate::collect::figures::{BackupFolders, FILES, FileSource, SHARED_FOLDER};
+use crate::{
+    collect::figures::{BackupFolders, FILES, FileSource, SHARED_FOLDER},
+    sort::StableSort,
+};
 
 /// The length of a backup's name in the bundle. With its endings it stays within the 64 characters
 /// that an imported bundle keeps of a name.
@@ -38,7 +41,7 @@ fn platform_folders(site: &Site) -> Vec<String> {
     let usual = PLATFORM_FOLDERS.into_iter().map(|folder| site.moved(folder));
     folders.extend(usual.filter(|folder| Path::new(folder).is_dir()));
     folders.extend(has_shared.then(|| SHARED_FOLDER.to_owned()));
-    folders.sort();
+    folders.stable_sort();
     folders.dedup();
     folders
 }
@@ -94,7 +97,7 @@ impl Plan {
     /// all the time that is left, and would show in the samples of the disk's counters.
     pub fn add_backups(&mut self, files: &[String], options: &Options) {
         self.steps.extend(table::steps(options, &Backups(files)));
-        self.steps.sort_by_key(|step| step.kind == FILES);
+        self.steps.stable_sort_by_key(|step| step.kind == FILES);
     }
 
     /// Whether the plan has a data directory with a member in it. Packages leave an empty one on

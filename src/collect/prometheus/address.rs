@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, fmt::Write};
 
-use crate::collect::is_kubernetes_name;
+use crate::{collect::is_kubernetes_name, sort::StableSort};
 
 const NO_ADDRESS: &str = "give --prometheus a URL like http://prometheus.example.com:9090, or with --kubectl a service like monitoring/prometheus-k8s:9090";
 
@@ -79,7 +79,7 @@ impl Credentials {
             return text.to_owned();
         }
         // A short value may be part of a longer one.
-        secrets.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
+        secrets.stable_sort_by_key(|secret| std::cmp::Reverse(secret.len()));
         let text = secrets.into_iter().fold(text.to_owned(), |text, secret| {
             text.replace(secret, "***").replace(&percent_encoded(secret), "***")
         });

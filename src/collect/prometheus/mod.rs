@@ -30,6 +30,7 @@ use crate::{
         Sample,
         format::{Header, Note, Record, Writer},
     },
+    sort::StableSort,
 };
 
 /// The points that are held in memory before they are written, at 16 bytes each.
@@ -288,7 +289,7 @@ fn text_of(header: &Header, samples: &[Sample], warnings: &[(i64, String)]) -> S
     let (mut writer, mut text) = (Writer::default(), String::new());
     writer.write(&Record::Header(header.clone()), &mut text);
     let mut starts: Vec<i64> = warnings.iter().map(|(secs, _)| secs * 1000).collect();
-    starts.sort_by(|a, b| b.cmp(a));
+    starts.stable_sort_by(|a, b| b.cmp(a));
     starts.dedup();
     for sample in samples {
         while let Some(at_ms) = starts.pop_if(|at_ms| *at_ms <= sample.at_ms) {

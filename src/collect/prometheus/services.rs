@@ -6,6 +6,7 @@ use super::{
     address::Address,
     client::{Client, Failure, OPENSHIFT_NAMESPACE},
 };
+use crate::sort::StableSort;
 
 /// The labels of the service that prometheus-operator makes (kube-prometheus, OpenShift, Rancher),
 /// and of the services of the community's Helm chart.
@@ -23,7 +24,7 @@ pub(super) fn find(client: &Client<'_>) -> Result<Vec<Address>, Failure> {
         let items = list.get("items").and_then(Value::as_array).into_iter().flatten();
         let mut found: Vec<_> = items.filter_map(address_of).collect();
         // The other Prometheus of OpenShift monitors only the users' applications.
-        found.sort_by_key(|address| {
+        found.stable_sort_by_key(|address| {
             !matches!(address, Address::Service(it) if it.namespace == OPENSHIFT_NAMESPACE)
         });
         found.truncate(MAX_SERVICES);

@@ -18,7 +18,7 @@ use rustix::{
 };
 
 use super::RingError;
-use crate::collect::budget::spare_bytes;
+use crate::{collect::budget::spare_bytes, sort::StableSort};
 
 /// The default folder of root.
 pub(in crate::collect) const FOLDER_OF_ROOT: &str = "/var/lib/etcd-triage-watch";
@@ -208,7 +208,7 @@ impl Folder {
             self.is_own(&stat).then_some(Listed { name, bytes, length })
         });
         let mut files: Vec<Listed> = listed.collect();
-        files.sort_by_key(|file| file.name);
+        files.stable_sort_by_key(|file| file.name);
         files
     }
 

@@ -27,6 +27,7 @@ use crate::{
         row::{Runner, clock, record_output, set_state},
         timestamp,
     },
+    sort::StableSort,
     text::without_errno,
 };
 
@@ -248,7 +249,9 @@ impl<'a> BackgroundReader<'a> {
 /// Returns the captures and then the recordings, each newest first, and each time only once.
 fn in_packing_order(folder: &Folder) -> Vec<Name> {
     let mut names: Vec<Name> = folder.list().iter().map(|file| file.name).collect();
-    names.sort_by_key(|name| (!name.is_capture(), std::cmp::Reverse(name.at_secs), name.kind));
+    names.stable_sort_by_key(|name| {
+        (!name.is_capture(), std::cmp::Reverse(name.at_secs), name.kind)
+    });
     names.dedup_by_key(|name| (name.is_capture(), name.at_secs));
     names
 }

@@ -5,6 +5,7 @@ use std::io::{self, BufReader, Read, Write};
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 
 use super::folder::{Folder, Kind, Listed, Name};
+use crate::sort::StableSort;
 
 /// The most that a ring takes of a disk.
 const MAX_RING_BYTES: u64 = 64 << 20;
@@ -114,10 +115,10 @@ fn most_valuable_first(captures: Vec<Listed>) -> Vec<Listed> {
     let newest = captures.iter().rev().take(NEWEST_CAPTURES);
     let first = captures.iter().take(FIRST_CAPTURES);
     let mut worst: Vec<&Listed> = captures.iter().collect();
-    worst.sort_by_key(|file| std::cmp::Reverse((file.name.kind, file.name.at_secs)));
+    worst.stable_sort_by_key(|file| std::cmp::Reverse((file.name.kind, file.name.at_secs)));
     let mut ranked: Vec<(usize, &Listed)> =
         newest.enumerate().chain(first.enumerate()).chain(worst.into_iter().enumerate()).collect();
-    ranked.sort_by_key(|(rank, _)| *rank);
+    ranked.stable_sort_by_key(|(rank, _)| *rank);
     let mut seen = std::collections::BTreeSet::new();
     ranked.into_iter().filter(|(_, file)| seen.insert(file.name)).map(|(_, file)| *file).collect()
 }

@@ -7,6 +7,7 @@ use crate::{
     bundle::{Manifest, Row, SidecarFile},
     collect::{Job, plan::file_name, spool::Spool},
     redact::{Content, Masks},
+    sort::StableSort,
 };
 
 /// The folder for the files about the past, below that of their node.
@@ -37,7 +38,7 @@ pub(super) fn masks(job: &Job, spool: &Spool, manifest: &Manifest) -> io::Result
     ssh.filter_map(|word| word.rsplit_once('@')).for_each(|(user, _)| masks.learn_login(user));
     // Logs come last, because a long one may fill the map.
     let mut paths: Vec<String> = manifest.rows.iter().flat_map(files).collect();
-    paths.sort_by_key(|path| path.ends_with(".log"));
+    paths.stable_sort_by_key(|path| path.ends_with(".log"));
     for path in paths {
         let content = Content::of(&path);
         spool.lines(&path, |line| {

@@ -8,7 +8,10 @@ use super::{
     settings,
     setup::{matching, pods::manifest_folders, rancher},
 };
-use crate::definition::{File, PodManifest, Role, UnitFiles};
+use crate::{
+    definition::{File, PodManifest, Role, UnitFiles},
+    sort::StableSort,
+};
 
 /// The place to which the printed procedures move the manifest to stop the pod.
 pub(in crate::collect) const STOPPED_MANIFEST: &str = "/root/etcd.yaml.stopped";
@@ -139,7 +142,7 @@ pub(super) fn all(root: &Path, host: &str, given: &[String]) -> Vec<Definition> 
             definition.sources.insert(0, (path, settings));
         }
     }
-    all.sort_by_key(Definition::rank);
+    all.stable_sort_by_key(Definition::rank);
     let taken: BTreeSet<String> =
         all.iter().flat_map(|it| &it.sources).map(|(path, _)| path.clone()).collect();
     if let Some(main) = all.first_mut().filter(|first| !first.is_for_events()) {

@@ -15,6 +15,7 @@ use super::{
     process, settings,
     volumes::Volume,
 };
+use crate::sort::StableSort;
 
 /// A container in Docker's records.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,7 +44,7 @@ impl Record {
 pub(super) fn definitions(root: &Path) -> Vec<Definition> {
     let names = files::names(&files::under_root(root, DOCKER_CONTAINERS));
     let mut all: Vec<_> = names.iter().filter_map(|name| read(root, name)).collect();
-    all.sort_by_key(|(changed, it)| (it.name != "etcd", Reverse(*changed)));
+    all.stable_sort_by_key(|(changed, it)| (it.name != "etcd", Reverse(*changed)));
     all.into_iter().map(|(_, definition)| definition).collect()
 }
 

@@ -11,6 +11,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use crate::sort::StableSort;
+
 /// The number of bytes that are read of a file with settings.
 pub(in crate::collect) const MAX_FILE_BYTES: u64 = 256 * 1024;
 
@@ -44,7 +46,7 @@ pub(super) fn names(folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let mut names: Vec<String> =
         entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
-    names.sort();
+    names.stable_sort();
     names
 }
 

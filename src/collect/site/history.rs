@@ -3,6 +3,7 @@
 use std::{fs, os::unix::fs::MetadataExt};
 
 use super::{Site, files};
+use crate::sort::StableSort;
 
 /// The folders of sysstat on Debian and on Red Hat.
 pub(in crate::collect) const SAR_FOLDERS: [&str; 2] = ["/var/log/sysstat", "/var/log/sa"];
@@ -52,7 +53,7 @@ impl Site {
             ((from..=to).contains(&changed) && files::can_read(&file)).then_some((changed, path))
         });
         let mut dated: Vec<_> = dated.collect();
-        dated.sort();
+        dated.stable_sort();
         let surplus = dated.len().saturating_sub(MAX_DAYS);
         dated.into_iter().skip(surplus).map(|(_, path)| path).collect()
     }

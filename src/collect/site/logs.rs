@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use super::files;
+use crate::sort::StableSort;
 
 /// The kubelet's log folder. It has a folder per pod, a subfolder per container and a file per
 /// start.
@@ -44,7 +45,7 @@ pub(super) fn container_logs(root: &Path, name: &str) -> Vec<String> {
         }
     }
     found.retain(|path| is_log(path));
-    found.sort_by_key(|path| rotation_order(path));
+    found.stable_sort_by_key(|path| rotation_order(path));
     newest(found)
 }
 
@@ -71,7 +72,7 @@ pub(super) fn system_logs(root: &Path) -> Vec<String> {
     };
     let mut found: Vec<String> =
         names.iter().filter(is_part).map(|name| format!("/var/log/{name}")).collect();
-    found.sort_by_key(|path| rotation_order(path));
+    found.stable_sort_by_key(|path| rotation_order(path));
     newest(found)
 }
 

@@ -2,7 +2,7 @@
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
-use crate::recording::format::Usage;
+use crate::{recording::format::Usage, sort::StableSort};
 
 /// A program that uses less than 1 % of one core is not recorded for its CPU time.
 const MIN_CPU_MS_PER_SECOND: u64 = 10;
@@ -76,7 +76,7 @@ impl Usages {
         let top = |size: fn(Amount) -> u64, per_second: u64| {
             let floor = (per_second.saturating_mul(length_ms) / 1000).max(1);
             let mut all: Vec<_> = self.0.iter().filter(|(_, it)| size(**it) >= floor).collect();
-            all.sort_by_key(|(_, amount)| Reverse(size(**amount)));
+            all.stable_sort_by_key(|(_, amount)| Reverse(size(**amount)));
             all.truncate(count);
             all
         };

@@ -3,7 +3,10 @@
 use jiff::SignedDuration;
 
 use super::{Kinship, criteria::order, distinct};
-use crate::diagnosis::{Code, Finding, Impact, Moment, Severity, State};
+use crate::{
+    diagnosis::{Code, Finding, Impact, Moment, Severity, State},
+    sort::StableSort,
+};
 
 /// Sets `explained_by` and `explains`. A cause must be able to explain the symptom, concern the
 /// same members, and not begin later.
@@ -13,7 +16,7 @@ pub(super) fn link_causes(findings: &mut [Finding], kin: &dyn Kinship) {
         .map(|symptom| {
             let mut causes: Vec<&Finding> =
                 findings.iter().filter(|cause| accounts_for(cause, symptom, kin)).collect();
-            causes.sort_by(|a, b| order(a, b, kin));
+            causes.stable_sort_by(|a, b| order(a, b, kin));
             causes.first().map(|cause| cause.code).filter(|_| cover(&causes, symptom, kin))
         })
         .collect();

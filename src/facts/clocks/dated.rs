@@ -13,6 +13,7 @@ use crate::{
         logbook::{Mark, Writer, activity::Activity, events::Event},
         patroni,
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -50,7 +51,7 @@ impl<'f> DatedLog<'f> {
         let servers = facts.api_servers.iter().filter_map(|one| Self::of_api_server(facts, one));
         let mut all: Vec<Self> = logs.chain(patroni).chain(servers).collect();
         Self::add_events(facts, &mut all);
-        all.sort_by(|a, b| a.program().cmp(&b.program()));
+        all.stable_sort_by(|a, b| a.program().cmp(&b.program()));
         all
     }
 
@@ -121,7 +122,7 @@ impl<'f> DatedLog<'f> {
         }
         for ((path, writer), mut dates) in by_writer {
             let key = When::sort_key_among(&mut dates.iter().copied());
-            dates.sort_by_key(|when| key(*when));
+            dates.stable_sort_by_key(|when| key(*when));
             let is_dated_by_syslog =
                 writer.process.is_some() && dates.iter().all(|when| when.year().is_none());
             all.push(Self {
@@ -165,7 +166,7 @@ impl<'f> DatedLog<'f> {
         let failures = log.failures.iter().flat_map(|run| [&run.first, &run.last]);
         let mut marks: Vec<&Mark> =
             failures.chain(&log.started).chain(&log.served).chain(&log.exited).collect();
-        marks.sort_by_key(|mark| mark.quote.citation().line());
+        marks.stable_sort_by_key(|mark| mark.quote.citation().line());
         let writer = Writer {
             host: server.host.clone(),
             label: None,

@@ -16,6 +16,7 @@ use crate::{
         gather::zones::{self, CLOCK_TOLERANCE, nearest_zone},
     },
     parse::log::When,
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -49,7 +50,7 @@ pub(super) fn choose(
     let is_known = series.is_some() || !named.is_empty();
     let mut settled = Settled { span: series, of_hosts, named, ..Settled::default() };
     let mut programs: Vec<_> = logs.chunk_by_mut(|a, b| a.program() == b.program()).collect();
-    programs.sort_by_key(|files| written_zone(files).is_none());
+    programs.stable_sort_by_key(|files| written_zone(files).is_none());
     for files in programs {
         let (zone, basis) = settled.zone_of(files);
         for log in files {

@@ -6,18 +6,21 @@ use super::{
     newest::{keep_newest, keep_newest_lists},
     zones,
 };
-use crate::facts::{
-    AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HealthAnswer, KeyspaceHash, Member,
-    MemberLog, MemberSetup, api_server,
-    excerpts::drop_excerpts,
-    finalize::{
-        add_logged_health, disambiguate_by_port, drop_answers_before_exit,
-        drop_answers_before_halt, drop_answers_without_certs, drop_copies, drop_mere_reads,
-        drop_shared, drop_tls_mismatches, link_container_runs, link_possible_matches, measured,
-        note_membership, place_file_systems, set_log_ends,
+use crate::{
+    facts::{
+        AlarmSeen, BareHash, ClientError, ClientWarning, Facts, HealthAnswer, KeyspaceHash, Member,
+        MemberLog, MemberSetup, api_server,
+        excerpts::drop_excerpts,
+        finalize::{
+            add_logged_health, disambiguate_by_port, drop_answers_before_exit,
+            drop_answers_before_halt, drop_answers_without_certs, drop_copies, drop_mere_reads,
+            drop_shared, drop_tls_mismatches, link_container_runs, link_possible_matches, measured,
+            note_membership, place_file_systems, set_log_ends,
+        },
+        members::{copied_data::separate_clones, identity::Identity},
+        quoted,
     },
-    members::{copied_data::separate_clones, identity::Identity},
-    quoted,
+    sort::StableSort,
 };
 
 impl FactsBuilder {
@@ -154,7 +157,7 @@ impl FactsBuilder {
         facts.machines = readings.machines();
         facts.timings = timings.close(&facts, &place);
         quoted::admit(&mut facts, prose);
-        facts.not_understood.sort();
+        facts.not_understood.stable_sort();
         facts.measured = measured;
         super::instances::close(&mut facts);
         super::places::close(&mut facts, places);

@@ -24,6 +24,7 @@ use crate::{
         log::When,
         metrics::Metric,
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -33,7 +34,7 @@ const MAX_INSTANCES: usize = 32;
 /// Describes the instances in all texts: those of collections, the newest first, then pasted ones.
 pub(super) fn describe(texts: &[Text]) -> Vec<Instance> {
     let mut folders = node_folders::all(texts);
-    folders.sort_by_cached_key(|folder| {
+    folders.stable_sort_by_cached_key(|folder| {
         let started = folder.row("host/").and_then(|(row, _)| row.started.as_deref());
         Reverse(started.and_then(When::read).map(|when| when.sort_key()))
     });

@@ -16,6 +16,7 @@ use crate::{
         extract::Extract,
         logbook::Log,
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -53,7 +54,7 @@ pub(super) fn identifying_loopback_urls(extract: &Extract) -> Vec<Untrusted> {
 fn among_several<'a>(urls: impl Iterator<Item = &'a Untrusted>) -> Vec<Untrusted> {
     let mut local: Vec<Untrusted> =
         urls.filter(|url| is_local(address_of(url.raw()))).cloned().collect();
-    local.sort();
+    local.stable_sort();
     local.dedup();
     if local.len() > 1 { local } else { Vec::new() }
 }

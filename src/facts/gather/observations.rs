@@ -10,6 +10,7 @@ use crate::{
     catalog::{MessageId, msg},
     facts::{Facts, Health, HealthAnswer, MemberIndex, TypedCommand},
     parse::{etcdctl::Status, log::When},
+    sort::StableSort,
 };
 
 /// The state of a member in one observation.
@@ -203,7 +204,7 @@ pub(super) fn observations<'f>(
         }
     }
     // A member with two URLs is healthy if one of them is, so the good answer of a line comes last.
-    all.sort_by(|a, b| (a.path(), a.line(), b.seen).cmp(&(b.path(), b.line(), a.seen)));
+    all.stable_sort_by(|a, b| (a.path(), a.line(), b.seen).cmp(&(b.path(), b.line(), a.seen)));
     all
 }
 

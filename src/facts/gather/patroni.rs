@@ -4,6 +4,7 @@ use super::zones::{Zones, zone_of_log};
 use crate::{
     facts::PatroniNode,
     parse::{log::When, patroni::PatroniLogs},
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -43,5 +44,5 @@ pub(super) fn close(nodes: &mut [PatroniNode], zones: &Zones) {
             node.log.assume_zone(zone);
         }
     }
-    nodes.sort_by(|a, b| a.host.cmp(&b.host));
+    nodes.stable_sort_by(|a, b| a.host.cmp(&b.host));
 }

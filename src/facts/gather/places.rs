@@ -19,6 +19,7 @@ use crate::{
         log::When,
         metrics::Metric,
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -147,7 +148,7 @@ fn copies(files: &[Quoted<FileStatus>], own: Option<&Quoted<FileStatus>>) -> Vec
             quote: newest.quote.clone(),
         });
     }
-    found.sort_by_key(|copy| Reverse(copy.written));
+    found.stable_sort_by_key(|copy| Reverse(copy.written));
     found
 }
 
@@ -195,7 +196,7 @@ fn as_copy(listing: &Listing) -> Option<OtherCopy> {
 /// Gives each member the newest place from its host, and drops the listings that prove to be of
 /// other folders.
 pub(super) fn close(facts: &mut Facts, mut places: Vec<HostPlace>) {
-    places.sort_by_key(|it| it.when.map(|when| when.sort_key()));
+    places.stable_sort_by_key(|it| it.when.map(|when| when.sort_key()));
     for HostPlace { host, place, .. } in places {
         let is_named = |at: &MemberIndex| {
             let named = place.named.as_ref().map(|named| &named.value);
@@ -215,7 +216,7 @@ pub(super) fn close(facts: &mut Facts, mut places: Vec<HostPlace>) {
         (place.on_host, place.created) = (None, None);
         place.is_hidden = place.in_container_layer.is_none();
         place.other_copies.extend(as_copy(&listing));
-        place.other_copies.sort_by_key(|copy| Reverse(copy.written));
+        place.other_copies.stable_sort_by_key(|copy| Reverse(copy.written));
     }
 }
 

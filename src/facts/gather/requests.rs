@@ -21,6 +21,7 @@ use crate::{
         responses::Response,
         tool_output::{Certificate, ToolOutput},
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -229,7 +230,9 @@ impl FactsBuilder {
     /// Turns failed requests to client URLs into failed health checks. A timeout or a TLS error
     /// counts only for a member that answered nothing else: it can be curl's own.
     pub(super) fn enter_failed_requests(&mut self, place: &impl Fn(MemberRef) -> MemberIndex) {
-        self.requests.all.sort_by_key(|request| request.probe.when.map(|when| when.sort_key()));
+        self.requests
+            .all
+            .stable_sort_by_key(|request| request.probe.when.map(|when| when.sort_key()));
         self.correct_refusals(place);
         let mut by_member: BTreeMap<_, Vec<&Request>> = BTreeMap::new();
         for request in self.requests.all.iter().filter(|of| of.probe.port == Port::Client) {

@@ -23,6 +23,7 @@ use crate::{
         },
     },
     recording::{Signal, format::Origin},
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -162,7 +163,7 @@ impl Histories {
         });
         facts.series = all.collect();
         facts.dropped += self.dropped;
-        facts.series.sort_by(|a, b| (&a.host, a.origin).cmp(&(&b.host, b.origin)));
+        facts.series.stable_sort_by(|a, b| (&a.host, a.origin).cmp(&(&b.host, b.origin)));
         // Quantiles and rates have no names, but add nothing to the series they were computed from.
         if facts.series.iter().any(|series| series.origin == Origin::Prometheus) {
             facts.unread_metrics.retain(|(why, _)| *why != Unread::Nameless);
@@ -222,7 +223,7 @@ impl FactsBuilder {
         // The recorder knows the host's name, and its newest file knows the present id.
         let mut order: Vec<_> =
             all.sources.iter().map(|(key, it)| (key.clone(), it.span)).collect();
-        order.sort_by_key(|(key, span)| (key.origin, span.map(|(_, to_ms)| -to_ms)));
+        order.stable_sort_by_key(|(key, span)| (key.origin, span.map(|(_, to_ms)| -to_ms)));
         for (key, span) in order {
             let is_shared = all.shares_host(&key, span);
             let mut member = self.known_member(&key, is_shared);

@@ -6,6 +6,7 @@ use crate::{
         DataDir, Facts, Known, MemberIndex, best_informed, members::identity::Claim,
         storage::data_dirs::group,
     },
+    sort::StableSort,
     storage::figures::{Id, Member},
     text::Untrusted,
 };
@@ -14,7 +15,7 @@ impl FactsBuilder {
     /// Groups the files, and enters the owner of each data directory. The files give the membership
     /// only if no list, query or log does: those of a stopped member may be old.
     pub(super) fn enter_stored_members(&mut self) {
-        self.facts.files.sort_by(|a, b| a.path().cmp(b.path()));
+        self.facts.files.stable_sort_by(|a, b| a.path().cmp(b.path()));
         let dirs = group(&mut self.facts.files);
         for dir in &dirs {
             let Some(id) = dir.id() else { continue };

@@ -10,6 +10,7 @@ use crate::{
         host::kernel::{Amount, Kernel, Pressure, Resource, RunQueue, Throttle},
         log::When,
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -238,7 +239,7 @@ impl Readings {
 
     /// Groups the readings by host, in time order. Undated readings come last and keep their order.
     pub(in crate::facts) fn machines(mut self) -> Vec<Machine> {
-        self.all.sort_by_key(|reading| {
+        self.all.stable_sort_by_key(|reading| {
             (reading.when.is_none(), reading.when.map(|when| when.sort_key()))
         });
         let mut machines: Vec<Machine> = Vec::new();
@@ -253,7 +254,7 @@ impl Readings {
                 machine.commands.push(command);
             }
         }
-        machines.sort_by(|a, b| a.host.cmp(&b.host));
+        machines.stable_sort_by(|a, b| a.host.cmp(&b.host));
         machines
     }
 }

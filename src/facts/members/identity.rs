@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     address::{address_of, host_of, is_local},
+    sort::StableSort,
     text::{Untrusted, is_masked},
 };
 
@@ -315,7 +316,7 @@ impl Registry {
     /// list.
     pub(in crate::facts) fn close(self) -> (Vec<Identity>, impl Fn(MemberRef) -> usize) {
         let mut roots = self.live.clone();
-        roots.sort_by_key(|at| self.rows.get(*at).map(|row| (row.key(), row.ids.clone())));
+        roots.stable_sort_by_key(|at| self.rows.get(*at).map(|row| (row.key(), row.ids.clone())));
         let place: Vec<usize> = (0..self.rows.len())
             .map(|at| roots.iter().position(|root| *root == self.root(at)).unwrap_or_default())
             .collect();

@@ -14,6 +14,7 @@ use crate::{
         log::When,
         logbook::{Mark, Sighting, leaderless::Leaderless},
     },
+    sort::StableSort,
 };
 
 /// A time without a leader that ended.
@@ -63,7 +64,7 @@ impl Facts {
         let outages_of = |log| self.outages_in(log);
         let mut times: Vec<WithoutLeader<'_>> = self.logs.iter().flat_map(outages_of).collect();
         // Put the most informative account of each outage first.
-        times.sort_by_key(|time| {
+        times.stable_sort_by_key(|time| {
             (
                 std::cmp::Reverse(time.is_cluster_wide),
                 std::cmp::Reverse(time.elections),
@@ -78,7 +79,7 @@ impl Facts {
             }
         }
         let key = When::sort_key_among(&mut kept.iter().filter_map(|time| time.from.when));
-        kept.sort_by_key(|time| time.from.when.map(key));
+        kept.stable_sort_by_key(|time| time.from.when.map(key));
         kept
     }
 

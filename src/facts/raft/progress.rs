@@ -10,6 +10,7 @@ use crate::{
         host::listing::File,
         metrics::{Exposition, Metric},
     },
+    sort::StableSort,
 };
 
 /// The source of a member's raft index.
@@ -204,7 +205,7 @@ impl Facts {
         let has_terms = known.iter().all(|progress| progress.last_term.is_some());
         let place =
             |progress: &Progress| (progress.last_term.filter(|_| has_terms), progress.index);
-        known.sort_by_key(|progress| std::cmp::Reverse(place(progress)));
+        known.stable_sort_by_key(|progress| std::cmp::Reverse(place(progress)));
         let mut known = known.into_iter();
         let first = known.next()?;
         known.all(|other| other.is_end && place(&other) < place(&first)).then_some(first)

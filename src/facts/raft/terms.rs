@@ -12,6 +12,7 @@ use crate::{
         etcdctl::{Status, hex_id},
         logbook::{Mark, Sighting},
     },
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -148,7 +149,7 @@ impl Facts {
             })
         });
         let mut clocks: Vec<ClockBehind> = clocks.collect();
-        clocks.sort_by_key(|clock| (clock.observer, clock.peer));
+        clocks.stable_sort_by_key(|clock| (clock.observer, clock.peer));
         clocks
     }
 

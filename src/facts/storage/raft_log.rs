@@ -6,6 +6,7 @@ use super::data_dirs::DataDir;
 use crate::{
     bundle::Quote,
     parse::etcdctl::Quoted,
+    sort::StableSort,
     storage::figures::{EntryRun, HardState, Id, Member, MemberAction, MemberChange, RaftSnapshot},
 };
 
@@ -178,7 +179,7 @@ impl DataDir {
             sources.extend(changes.map(|it| (it.value.index, &it.value.member)));
         }
         sources.retain(|(_, member)| member.id == id);
-        sources.sort_by_key(|(at, _)| *at);
+        sources.stable_sort_by_key(|(at, _)| *at);
         let mut found = Member { id, ..Member::default() };
         for (at, member) in sources {
             found.name = member.name.clone().filter(|name| !name.is_empty()).or(found.name);

@@ -14,6 +14,7 @@ use crate::{
         signs::{SignState, UNEXPLAINED_SIGNS, signs},
     },
     rules::{RULES, Rule},
+    sort::StableSort,
     words::Words,
 };
 
@@ -256,7 +257,9 @@ impl<'k> ReportFeatures<'k> {
         };
         let mut lines: Vec<(f64, &Quote)> =
             self.lines.iter().map(|(quote, features)| (weight(features), quote)).collect();
-        lines.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| a.1.citation().cmp(b.1.citation())));
+        lines.stable_sort_by(|a, b| {
+            b.0.total_cmp(&a.0).then_with(|| a.1.citation().cmp(b.1.citation()))
+        });
         let speaking = lines.iter().filter(|(weight, _)| *weight > 0.0).take(MAX_EVIDENCE_LINES);
         // Always show at least one line, even if none has a positive weight.
         let shown = speaking.chain(lines.first().filter(|(weight, _)| *weight <= 0.0));

@@ -10,7 +10,10 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use crate::catalog::table::{self, TableError};
+use crate::{
+    catalog::table::{self, TableError},
+    sort::StableSort,
+};
 
 /// Whether `text` is a classifier table, judging by its first column name.
 pub(crate) fn is_table(text: &str) -> bool {
@@ -195,7 +198,7 @@ impl Classifier {
         all.iter_mut().for_each(|(_, sum)| *sum = portable_exp(*sum - most));
         let whole: f64 = all.iter().map(|(_, power)| power).sum();
         all.iter_mut().for_each(|(_, chance)| *chance /= whole);
-        all.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(b.0)));
+        all.stable_sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(b.0)));
         all
     }
 }

@@ -13,6 +13,7 @@ use crate::{
     bundle::{Line, Quote},
     catalog::SignId,
     heuristics::{FeatureId, Knowledge, Manner, scan::observed::is_within, sentences},
+    sort::StableSort,
 };
 
 /// Maximum bytes of lines that all texts of an input keep for later: some dozens of long reports.
@@ -213,7 +214,7 @@ impl Extracted {
     }
 
     fn keep_most_informative(&mut self) {
-        self.informative.sort_by(|a, b| {
+        self.informative.stable_sort_by(|a, b| {
             b.score.total_cmp(&a.score).then_with(|| a.quote.citation().cmp(b.quote.citation()))
         });
         self.informative.truncate(MAX_INFORMATIVE_LINES);

@@ -11,6 +11,7 @@ use crate::{
         log::{Body, LogLine, stack_trace::is_stack},
         logbook::Writer,
     },
+    sort::StableSort,
 };
 
 /// Maximum number of different words in a column that tells writers apart. More are ids of lines.
@@ -184,7 +185,7 @@ impl Sequence {
             all.extend(with_keys(lines).map(|(key, line)| (key, line, writer.clone())));
         }
         let key = When::sort_key_among(&mut all.iter().filter_map(|((own, _), ..)| *own));
-        all.sort_by_cached_key(|((own, stored), ..)| (own.map(key), stored.map(key)));
+        all.stable_sort_by_cached_key(|((own, stored), ..)| (own.map(key), stored.map(key)));
         if self.is_long_and_newest_first == Some(true) {
             all.reverse();
         }

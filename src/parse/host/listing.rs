@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use crate::{
     bundle::{Line, Quote},
     parse::{etcdctl::Quoted, log::When},
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -273,7 +274,7 @@ impl Listing {
                 wals.push((*sequence, quote));
             }
         }
-        wals.sort_by_key(|(sequence, _)| *sequence);
+        wals.stable_sort_by_key(|(sequence, _)| *sequence);
         let mut pairs = wals.iter().zip(wals.iter().skip(1));
         pairs.find(|((before, _), (after, _))| after - before > 1).map(|(_, (_, quote))| *quote)
     }

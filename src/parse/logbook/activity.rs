@@ -21,6 +21,7 @@ use crate::{
         msg,
     },
     parse::log::When,
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -136,7 +137,7 @@ impl Slice {
                 self.values.push((value.into(), line));
             }
         }
-        self.values.sort_by_key(|(_, line)| line.order());
+        self.values.stable_sort_by_key(|(_, line)| line.order());
         if self.values.len() > MAX_VALUES {
             self.values.remove(0);
         }
@@ -316,7 +317,7 @@ impl Activity {
                 swap(&mut slice.first, &mut slice.last);
             }
             slice.values.reverse();
-            slice.values.sort_by_key(|(_, line)| line.when.ordinal());
+            slice.values.stable_sort_by_key(|(_, line)| line.when.ordinal());
         }
     }
 

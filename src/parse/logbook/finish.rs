@@ -4,6 +4,7 @@
 use std::mem::{swap, take};
 
 use super::{Log, Logbook, Mark, Sighting, When, activity::Activity};
+use crate::sort::StableSort;
 
 impl Logbook {
     /// Puts all logs in chronological order, and returns whether the text was newest first.
@@ -34,7 +35,7 @@ impl Log {
             .marks()
             .filter_map(|mark| Some((mark.quote.citation().position(), mark.when?)))
             .collect();
-        dated.sort_by_key(|(line, _)| *line);
+        dated.stable_sort_by_key(|(line, _)| *line);
         let pairs = dated.iter().zip(dated.iter().skip(1));
         pairs
             .map(|((_, a), (_, b))| {

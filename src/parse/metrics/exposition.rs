@@ -13,7 +13,7 @@ pub(in crate::parse) use plain::{
 
 use std::borrow::Cow;
 
-use crate::{haystack::Haystack, text::Untrusted};
+use crate::{haystack::Haystack, sort::StableSort, text::Untrusted};
 
 /// The name prefixes in etcd's own exposition. Other names are not treated as metrics.
 const PREFIXES: [&str; 7] = ["etcd_", "process_", "go_", "grpc_", "promhttp_", "http_", "os_fd"];
@@ -283,7 +283,7 @@ fn read_labels(text: &str) -> Result<(Labels, &str), Unreadable> {
     loop {
         rest = rest.trim_start_matches([' ', '\t', ',']);
         if let Some(behind) = rest.strip_prefix('}') {
-            labels.sort();
+            labels.stable_sort();
             return Ok((labels, behind));
         }
         let (name, after) = split_name(rest);

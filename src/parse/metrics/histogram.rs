@@ -4,7 +4,7 @@
 //! there is no evidence between two bounds, and the linear interpolation of `histogram_quantile` is
 //! a guess that looks like a measurement.
 
-use crate::bundle::Citation;
+use crate::{bundle::Citation, sort::StableSort};
 
 /// The maximum number of buckets kept for one histogram. etcd's largest has 26.
 const MAX_BUCKETS: usize = 256;
@@ -80,7 +80,7 @@ impl Histogram {
             .filter(|(le, _)| le.is_finite())
             .map(|&(le, count)| Bucket { le, count })
             .collect();
-        buckets.sort_by(|a, b| a.le.total_cmp(&b.le));
+        buckets.stable_sort_by(|a, b| a.le.total_cmp(&b.le));
         let all = buckets.len();
         buckets.dedup_by(|a, b| a.le == b.le);
         buckets.truncate(MAX_BUCKETS);

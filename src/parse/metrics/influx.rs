@@ -9,7 +9,10 @@ use super::{
     Exposition,
     exposition::{self, Labels, label_name},
 };
-use crate::bundle::{Line, Quote};
+use crate::{
+    bundle::{Line, Quote},
+    sort::StableSort,
+};
 
 /// A measurement as the influx shell prints it: the name and tags, the column names, then one row
 /// per timestamp.
@@ -107,7 +110,7 @@ impl Exposition {
         if !exposition::is_known(&name) {
             return false;
         }
-        labels.sort();
+        labels.stable_sort();
         if let Some(quote) = quote() {
             self.keep(&name, labels, value, at, || quote);
         }

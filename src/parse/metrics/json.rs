@@ -19,6 +19,7 @@ use crate::{
         etcdctl::{Place, elements},
         series::AnswerSeries,
     },
+    sort::StableSort,
 };
 
 /// The reason why recognised metrics could not be used.
@@ -292,7 +293,7 @@ impl Walk<'_> {
             {
                 labels.push((label_name("instance"), subject.into()));
             }
-            labels.sort();
+            labels.stable_sort();
             self.metrics.keep(&name, labels, value, at, || quote);
         }
     }
@@ -438,7 +439,7 @@ fn labels_of(labels: &BTreeMap<String, String>) -> Labels {
     let labels = labels.iter().filter(|(label, _)| *label != "__name__");
     let mut labels: Labels =
         labels.map(|(label, value)| (label_name(label), value.as_str().into())).collect();
-    labels.sort();
+    labels.stable_sort();
     labels
 }
 

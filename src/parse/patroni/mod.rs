@@ -16,7 +16,7 @@ use super::{
     log::{Body, Form, LogLine},
     logbook::{Mark, Writer},
 };
-use crate::{bundle::Line, text::Untrusted};
+use crate::{bundle::Line, sort::StableSort, text::Untrusted};
 
 /// The name of the program, which its lines get as their writer.
 pub const PROGRAM: &str = "patroni";
@@ -61,7 +61,7 @@ impl PatroniLog {
         self.name = self.name.take().or(other.name);
         let mut all = std::mem::take(&mut self.periods);
         all.extend(other.periods);
-        all.sort_by_key(|period| period.first.when.map(|when| when.sort_key()));
+        all.stable_sort_by_key(|period| period.first.when.map(|when| when.sort_key()));
         all.into_iter().for_each(|period| self.push(period));
     }
 

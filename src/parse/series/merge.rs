@@ -3,7 +3,10 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use super::{Recorded, Step, coarsen::join_quiet};
-use crate::recording::{Interval, Sample, Signal, SignalKind};
+use crate::{
+    recording::{Interval, Sample, Signal, SignalKind},
+    sort::StableSort,
+};
 
 /// Returns all pieces as one, with the header of the newest. Its steps are in the order of time and
 /// do not overlap. Where pieces overlap, a trigger counts first, then the piece with more signals,
@@ -13,7 +16,7 @@ pub fn merge(mut pieces: Vec<Recorded>) -> Option<Recorded> {
     let mut all = Recorded::new(newest.header.clone());
     let level = pieces.iter().map(|piece| piece.level).max().unwrap_or_default();
     all.header.sees_all_processes = pieces.iter().all(|piece| piece.header.sees_all_processes);
-    pieces.sort_by_cached_key(|piece| {
+    pieces.stable_sort_by_cached_key(|piece| {
         let signals = [piece.steps.first(), piece.steps.last()].into_iter().flatten().map(|step| {
             Signal::ALL.iter().filter(|signal| step.interval.get(**signal).is_some()).count()
         });
@@ -39,9 +42,9 @@ pub fn merge(mut pieces: Vec<Recorded>) -> Option<Recorded> {
             all.steps.push(part);
         }
     }
-    all.steps.sort_by_cached_key(|step| step.interval.from_ms);
+    all.steps.stable_sort_by_cached_key(|step| step.interval.from_ms);
     join_quiet(&mut all.steps, level, false);
-    all.notes.sort_by(|(a, _), (b, _)| {
+    all.notes.stable_sort_by(|(a, _), (b, _)| {
         (a.at_ms, Reverse(&a.what), &a.detail).cmp(&(b.at_ms, Reverse(&b.what), &b.detail))
     });
     all.notes.dedup_by(|(a, _), (b, _)| a == b);

@@ -6,6 +6,7 @@ use super::{History, HistoryKind, Piece, Points, Recorded, Step, Store, piece::P
 use crate::{
     bundle::Quote,
     recording::{Differences, Interval, Signal, Trigger, metrics::Columns},
+    sort::StableSort,
 };
 
 /// The series that gave each signal of each member, with the last time of each, sorted by it.
@@ -24,7 +25,7 @@ pub fn recorded_of_points(all: Vec<Points>) -> (Vec<Recorded>, bool) {
         }
     }
     for series in places.values_mut().flat_map(BTreeMap::values_mut) {
-        series.sort_by_key(|(last_ms, _)| *last_ms);
+        series.stable_sort_by_key(|(last_ms, _)| *last_ms);
     }
     let (store, history) = (Store::default(), History::new(HistoryKind::Answers));
     let is_truncated = columns.is_truncated();

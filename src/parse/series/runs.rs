@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Job, JobEvent, JobRun, VALID_TIMES_MS, jobs::Change};
-use crate::{bundle::Quote, parse::log::When, text::Untrusted};
+use crate::{bundle::Quote, parse::log::When, sort::StableSort, text::Untrusted};
 
 /// A timer's last run is a logged one if their starts are at most this far apart.
 const TIMER_TOLERANCE_MS: u64 = 5000;
@@ -33,7 +33,7 @@ pub fn jobs_of(events: Vec<JobEvent>, millis: impl Fn(When) -> Option<i64>) -> V
         // Several bundles may hold the same line. Within a second, the order of the lines counts.
         let mut seen = BTreeSet::new();
         events.retain(|(at_ms, change, _)| seen.insert((*at_ms, *change)));
-        events.sort_by_key(|(at_ms, ..)| *at_ms);
+        events.stable_sort_by_key(|(at_ms, ..)| *at_ms);
         let mut runs = runs_of(events);
         runs.retain(|run| is_cron || !is_of_boot(run, &boots));
         Job { name, is_cron, runs }
@@ -100,6 +100,6 @@ fn runs_of(events: Vec<TimedChange>) -> Vec<JobRun> {
         around.all(|run| run.from_ms.abs_diff(timer.from_ms) > TIMER_TOLERANCE_MS)
     });
     runs.append(&mut of_timers);
-    runs.sort_by_key(|run| run.from_ms);
+    runs.stable_sort_by_key(|run| run.from_ms);
     runs
 }

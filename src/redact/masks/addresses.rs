@@ -6,6 +6,8 @@ use std::{
     ops::Range,
 };
 
+use crate::sort::StableSort;
+
 /// The maximum number of addresses with their own pseudonym. Internet scanners leave many addresses
 /// in a log.
 const MAX_ADDRESSES: usize = 32_000;
@@ -52,7 +54,7 @@ impl Addresses {
     pub(super) fn assign_pseudonyms(&mut self) {
         let mut new: Vec<(String, IpAddr)> =
             std::mem::take(&mut self.new).into_iter().map(|a| (a.to_string(), a)).collect();
-        new.sort();
+        new.stable_sort();
         for (_, address) in new {
             let with = match address {
                 IpAddr::V4(address) => IpAddr::V4(self.v4(address)),

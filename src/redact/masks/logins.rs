@@ -6,7 +6,10 @@ use std::{ops::Range, sync::LazyLock};
 use aho_corasick::AhoCorasick;
 
 use super::{free_text, words};
-use crate::redact::shape::{byte, part, rest, skip};
+use crate::{
+    redact::shape::{byte, part, rest, skip},
+    sort::StableSort,
+};
 
 /// The texts before a name, in the lines of etcd, systemd, PAM, sshd, sudo and OpenSSL.
 const LEADS: &[&str] = &[
@@ -112,7 +115,7 @@ pub(super) fn find(line: &[u8]) -> Vec<Range<usize>> {
     }
     spans.retain(|span| !is_of_program(part(line, span.clone())));
     spans.extend(free_text::ordinary_names(line));
-    spans.sort_by_key(|span| span.start);
+    spans.stable_sort_by_key(|span| span.start);
     spans
 }
 

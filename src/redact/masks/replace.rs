@@ -6,6 +6,7 @@ use std::{
 };
 
 use super::Replacement;
+use crate::sort::StableSort;
 
 /// Numbers the new names in sort order, continuing after the existing ones.
 pub(super) fn number(
@@ -30,7 +31,7 @@ pub(super) fn apply_replacements(line: &[u8], mut swaps: Vec<Replacement>) -> Co
     if swaps.is_empty() {
         return Cow::Borrowed(line);
     }
-    swaps.sort_by_key(|(span, _, _)| (span.start, std::cmp::Reverse(span.end)));
+    swaps.stable_sort_by_key(|(span, _, _)| (span.start, std::cmp::Reverse(span.end)));
     let (mut out, mut at) = (Vec::with_capacity(line.len() + 32), 0);
     for (span, with, _) in swaps {
         if span.start < at {

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use super::{Hide, Masks, apply_replacements, free_text, places::NameKind};
+use crate::sort::StableSort;
 
 impl Masks {
     /// Learns a host name that does not come from a line of evidence.
@@ -44,7 +45,7 @@ impl Masks {
         }
         let mut accounts = free_text::ordinary_names(text.as_bytes());
         accounts.push(account);
-        accounts.sort_by_key(|span| span.start);
+        accounts.stable_sort_by_key(|span| span.start);
         let swaps = self.site_words.replacements(text.as_bytes(), &accounts);
         String::from_utf8_lossy(&apply_replacements(text.as_bytes(), swaps)).into_owned()
     }

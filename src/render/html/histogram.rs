@@ -12,6 +12,7 @@ use super::{
 use crate::{
     diagnosis::{Measurement, Quantile, Tail},
     render::units::{axis_label, bucket, grouped, seconds, share, tail_cell},
+    sort::StableSort,
     words::{Values, fill},
 };
 
@@ -91,7 +92,7 @@ fn bounds(all: &[&Measurement]) -> Vec<f64> {
         .map(|b| b.le)
         .filter(|le| *le > 0.0 && le.is_finite())
         .collect();
-    out.sort_by(f64::total_cmp);
+    out.stable_sort_by(f64::total_cmp);
     out.dedup();
     out
 }

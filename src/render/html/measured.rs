@@ -7,6 +7,7 @@ use crate::{
         member_table::member_tail,
         units::{seconds, tail_cell},
     },
+    sort::StableSort,
     text::Untrusted,
     words::{Values, fill},
 };
@@ -102,7 +103,9 @@ fn histograms(html: &mut Html, report: &Report<'_>, kind: &Kind) {
     let all = report.diagnosis.measurements.iter();
     let mut of_kind: Vec<&Measurement> = all.filter(|it| it.name == kind.metric).collect();
     if let Some(cause) = report.answer.finding().filter(|_| report.answer.has_cause()) {
-        of_kind.sort_by_key(|it| it.member.as_ref().is_none_or(|key| !cause.members.contains(key)));
+        of_kind.stable_sort_by_key(|it| {
+            it.member.as_ref().is_none_or(|key| !cause.members.contains(key))
+        });
     }
     if !of_kind.is_empty() {
         histogram::group(html, report, kind, &of_kind);

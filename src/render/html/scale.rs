@@ -1,5 +1,7 @@
 //! The time axis of the curve of leader changes, with long quiet periods cut out.
 
+use crate::sort::StableSort;
+
 /// Maximum number of cuts in the axis. More would leave no space for the events between them.
 const MAX_CUTS: usize = 3;
 
@@ -80,7 +82,7 @@ impl Scale {
 fn cuts(times: &[u64], span: u64) -> Vec<(u64, u64)> {
     let mut gaps: Vec<(u64, u64)> =
         times.iter().copied().zip(times.iter().copied().skip(1)).collect();
-    gaps.sort_by_key(|(before, after)| std::cmp::Reverse(after - before));
+    gaps.stable_sort_by_key(|(before, after)| std::cmp::Reverse(after - before));
     let mut left = span as f64;
     let mut out = Vec::new();
     for (before, after) in gaps.into_iter().take(MAX_CUTS) {

@@ -11,6 +11,7 @@ use super::{is_same_day, members, sentence, time_after};
 use crate::{
     diagnosis::{CitedLine, Diagnosis, EpisodeRow, StoryRow},
     render::{answer::Answer, axis, text::HEAD, wrap},
+    sort::StableSort,
     words::{Values, Words, fill},
 };
 
@@ -127,10 +128,10 @@ pub(in crate::render) fn write_briefly(
     // Without the event of the verdict, another one would be taken for the cause.
     match diagnosis.leading_finding() {
         Some(finding) => finding.sort_by_bearing(&mut rows),
-        None => rows.sort_by_key(|row| Reverse((row.importance, row.until))),
+        None => rows.stable_sort_by_key(|row| Reverse((row.importance, row.until))),
     }
     rows.truncate(room.clamp(1, MAX_LINES));
-    rows.sort_by_key(|row| row.from);
+    rows.stable_sort_by_key(|row| row.from);
     // The title of the evidence has the day, if there is only one.
     let span = diagnosis.story.span;
     let day = span.filter(|it| is_same_day(&diagnosis.story.axis, it.from, it.to)).map(|it| it.to);

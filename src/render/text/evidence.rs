@@ -5,12 +5,15 @@ use std::io::{self, Write};
 use unicode_width::UnicodeWidthStr;
 
 use super::{FAINT, HEAD, Page};
-use crate::render::{
-    evidence_title::evidence_title,
-    fsync,
-    lines::{Line, MAX_EVIDENCE_LINES},
-    table::{self, Cell},
-    wrap,
+use crate::{
+    render::{
+        evidence_title::evidence_title,
+        fsync,
+        lines::{Line, MAX_EVIDENCE_LINES},
+        table::{self, Cell},
+        wrap,
+    },
+    sort::StableSort,
 };
 
 /// Minimum width of an evidence line's text, however narrow the terminal is.
@@ -70,7 +73,7 @@ impl Page<'_> {
             )
         };
         let mut order: Vec<usize> = (0..lines.len()).collect();
-        order.sort_by_key(|at| lines.get(*at).map(rank));
+        order.stable_sort_by_key(|at| lines.get(*at).map(rank));
         order.truncate(MAX_EVIDENCE_LINES);
         order.sort_unstable();
         let rows_of = |line: &Line| {

@@ -5,6 +5,7 @@ mod measured;
 use std::time::Duration;
 
 use super::prelude::*;
+use crate::sort::StableSort;
 
 /// Logged by etcd 2.2 and later for a difference of one second or more
 /// (`rafthttp/probing_status.go`). Only the member whose clock is ahead logs it: a fast member
@@ -78,7 +79,7 @@ fn by_peers(facts: &Facts) -> Option<FindingBuilder> {
     });
     let mut named = peer_complaints::outliers(&all);
     // The first line is quoted, so it must concern the clock that is called wrong.
-    all.sort_by_key(|it| {
+    all.stable_sort_by_key(|it| {
         ![&it.reporter, &it.target].into_iter().flatten().any(|end| named.contains(end))
     });
     let first = all.first()?;

@@ -22,6 +22,7 @@ use crate::{
             wal_syncs::{self, Kind, SLOW_FSYNC_MESSAGE, Syncs, has_slow_lines},
         },
     },
+    sort::StableSort,
     state::{
         age::{are_slow_requests_past, is_past},
         episodes,
@@ -183,10 +184,10 @@ fn merge_if_all_slow(facts: &Facts, mut slow: Vec<(Syncs, FindingBuilder)>) -> V
         .any(|variant| slow.iter().all(|(_, draft)| draft.has_variant(variant)))
         && slow.iter().zip(slow.iter().skip(1)).all(|((one, _), (next, _))| is_alike(one, next));
     // The figures of the fastest member are a lower bound for all.
-    slow.sort_by(|(a, _), (b, _)| stated(a).total_cmp(&stated(b)));
+    slow.stable_sort_by(|(a, _), (b, _)| stated(a).total_cmp(&stated(b)));
     let mut drafts: Vec<FindingBuilder> = slow.into_iter().map(|(_, draft)| draft).collect();
     if !are_all || !are_alike {
-        drafts.sort_by(|a, b| a.members.cmp(&b.members));
+        drafts.stable_sort_by(|a, b| a.members.cmp(&b.members));
         return drafts;
     }
     let others = drafts.split_off(1);

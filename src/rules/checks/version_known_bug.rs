@@ -18,6 +18,7 @@ use crate::{
     diagnosis::DefectRow,
     facts::DefectLine,
     rules::queries::defect_needs::{is_used, line_of_event, line_of_state},
+    sort::StableSort,
 };
 
 /// Maximum number of lines in a finding.
@@ -59,7 +60,7 @@ fn shown(facts: &Facts, running: &[Running]) -> Vec<FindingBuilder> {
     if all.is_empty() {
         return Vec::new();
     }
-    all.sort_by_key(|shown| (!shown.is_complete, shown.defect.harms));
+    all.stable_sort_by_key(|shown| (!shown.is_complete, shown.defect.harms));
     let mut first_lines: Vec<Quote> = Vec::new();
     all.retain(|shown| {
         let Some(first) = shown.lines.first().map(|line| line.quote.clone()) else { return false };

@@ -3,6 +3,7 @@
 use super::StepContext;
 use crate::{
     facts::{Health, Member, MemberIndex, address_of, is_local},
+    sort::StableSort,
     state::preconditions::is_down,
     text::{Untrusted, is_masked},
 };
@@ -109,7 +110,7 @@ impl StepContext<'_> {
             .filter(is_other)
             .filter_map(|at| self.endpoint(at))
             .collect();
-        all.sort();
+        all.stable_sort();
         all.dedup();
         (1..=5).contains(&all.len()).then_some(all)
     }
@@ -119,7 +120,7 @@ impl StepContext<'_> {
     pub(super) fn all_endpoints(&self, but: &[MemberIndex]) -> Option<Vec<String>> {
         let mut members: Vec<MemberIndex> =
             self.facts.expected().filter(|at| !but.contains(at)).collect();
-        members.sort_by_key(|at| self.leads(*at));
+        members.stable_sort_by_key(|at| self.leads(*at));
         let all: Option<Vec<String>> = members.into_iter().map(|at| self.endpoint(at)).collect();
         all.filter(|all| !all.is_empty() && all.len() <= 5)
     }

@@ -2,7 +2,10 @@
 //! the same name.
 
 use super::{StepContext, placeholder, typed::is_name_of_etcd};
-use crate::facts::instance::{Manifest, Role};
+use crate::{
+    facts::instance::{Manifest, Role},
+    sort::StableSort,
+};
 
 /// The filter by which the commands for a static pod find its container.
 const MAIN_CONTAINER: &str = "--name '^etcd$'";
@@ -63,7 +66,7 @@ impl StepContext<'_> {
             .map(|name| format!("--exclude={name}"))
             .chain([MAIN_MANIFEST.to_owned()])
             .collect();
-        options.sort();
+        options.stable_sort();
         options.dedup();
         options.join(" ")
     }

@@ -17,6 +17,7 @@ use crate::{
         risks,
         supervision::{self, SUPERVISED},
     },
+    sort::StableSort,
     state::{
         history::{History, recurring_crashes},
         impact::{has_no_copy_source, impact_without},
@@ -171,7 +172,7 @@ impl FindingBuilder {
             .map(|at| facts.key(*at))
             .chain(self.other_hosts.iter().cloned())
             .collect();
-        members.sort();
+        members.stable_sort();
         members.dedup();
         if !members.is_empty() {
             self.values.entry("members").or_insert_with(|| list(&members));

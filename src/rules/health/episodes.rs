@@ -11,6 +11,7 @@ use crate::{
         episode_sentence::{company, daily_step, sentence},
         finding_builder::line_of,
     },
+    sort::StableSort,
     state::{
         episodes::Kind,
         history::{Course, History},
@@ -75,7 +76,7 @@ fn notable(facts: &Facts) -> Vec<History<'_>> {
         };
         kept.extend(is_notable.then_some(history));
     }
-    kept.sort_by_key(|history| (std::cmp::Reverse(history.course), !history.is_severe()));
+    kept.stable_sort_by_key(|history| (std::cmp::Reverse(history.course), !history.is_severe()));
     kept
 }
 

@@ -11,6 +11,7 @@ use crate::{
         finding_builder::line_of,
         thresholds::{POOR_FSYNC_P99_SECS, RECOMMENDED_FSYNC_SECS},
     },
+    sort::StableSort,
     state::serving::Service,
     words::{Values, Words, fill},
 };
@@ -128,7 +129,7 @@ fn harmless_line_grounds(facts: &Facts, words: &Words) -> Vec<Ground> {
         }
     }
     let mut kinds: Vec<_> = kinds.into_values().collect();
-    kinds.sort_by_key(|(count, ..)| Reverse(*count));
+    kinds.stable_sort_by_key(|(count, ..)| Reverse(*count));
     let harmless_grounds =
         kinds.into_iter().take(MAX_HARMLESS_KINDS).map(|(count, means, line)| {
             let sentence =

@@ -4,6 +4,7 @@ use crate::{
     facts::{Facts, MemberIndex, address_of, is_local},
     platform::PLAIN,
     rules::finding_builder::{FindingBuilder, list},
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -23,7 +24,7 @@ pub(in crate::rules) fn add_responding_members(facts: &Facts, draft: &mut Findin
             answering.push((status.value.is_leader == Some(true), *at, url));
         }
     }
-    answering.sort_by_key(|(leads, ..)| *leads);
+    answering.stable_sort_by_key(|(leads, ..)| *leads);
     let has_status = |at: MemberIndex| facts.statuses.iter().any(|(of, _)| *of == at);
     let is_silent = |at: &MemberIndex| {
         let mut answers = facts.answers_of(*at).peekable();

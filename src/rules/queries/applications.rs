@@ -5,6 +5,7 @@ use crate::{
     facts::Facts,
     parse::application_errors::ApplicationError,
     rules::finding_builder::{FindingBuilder, Harm, moment},
+    sort::StableSort,
     state::applications::failing,
     text::Untrusted,
 };
@@ -33,7 +34,7 @@ pub(in crate::rules) fn quoted_units(facts: &Facts, evidence: &[Evidence]) -> Ve
         |error: &ApplicationError| evidence.iter().any(|shown| shown.quote == error.last.quote);
     let quoted = failing(facts).filter(|(_, error)| is_quoted(error));
     let mut units: Vec<Untrusted> = quoted.map(|(_, error)| error.unit.clone()).collect();
-    units.sort();
+    units.stable_sort();
     units.dedup();
     units
 }

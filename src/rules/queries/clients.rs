@@ -10,6 +10,7 @@ use crate::{
         tool_output::Connected,
     },
     rules::finding_builder::line_of,
+    sort::StableSort,
     text::{Untrusted, is_number},
 };
 
@@ -129,7 +130,7 @@ fn busy(mut found: Vec<&Connected>, weight: Weight) -> Vec<Untrusted> {
     // etcd's gateway connects to its own port, and a step may say to stop the client.
     let is_etcd = |client: &Connected| client.process.as_ref().is_some_and(|it| it.raw() == "etcd");
     found.retain(|client| weight(client) * 4 >= all && !is_etcd(client));
-    found.sort_by_key(|client| std::cmp::Reverse(weight(client)));
+    found.stable_sort_by_key(|client| std::cmp::Reverse(weight(client)));
     let name = |client: &Connected| match &client.process {
         Some(process) => Untrusted::from(format!("{} on {}", process.raw(), client.address.raw())),
         None => client.address.clone(),

@@ -10,6 +10,7 @@ use crate::{
     catalog::{MessageId, msg},
     facts::{Facts, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
+    sort::StableSort,
 };
 
 /// The refusal with `--initial-cluster-state=new`. etcd prints it only for a member that has run
@@ -45,7 +46,7 @@ pub(in crate::rules) fn members(facts: &Facts) -> Vec<Emptied<'_>> {
             })
         })
         .collect();
-    found.sort_by_key(|emptied| emptied.member);
+    found.stable_sort_by_key(|emptied| emptied.member);
     found.dedup_by_key(|emptied| emptied.member);
     found
 }
@@ -57,7 +58,7 @@ pub(in crate::rules) fn without_quorum(facts: &Facts) -> Option<(Vec<Emptied<'_>
     let waiting =
         started_empty(facts).filter(|it| gone.iter().all(|other| other.member != it.member));
     gone.extend(waiting.collect::<Vec<_>>());
-    gone.sort_by_key(|emptied| emptied.member);
+    gone.stable_sort_by_key(|emptied| emptied.member);
     gone.dedup_by_key(|emptied| emptied.member);
     // `--initial-cluster` alone does not give the size of a cluster: it may have grown since.
     let listed = facts

@@ -12,6 +12,7 @@ use crate::{
         log::When,
         logbook::{Mark, Sighting, pace::Occurrence},
     },
+    sort::StableSort,
     state::age::is_long_over,
     state::present::is_of_absence,
     state::witness::STARTS,
@@ -194,7 +195,7 @@ fn by_terms(facts: &Facts) -> Option<TermRise<'_>> {
     let mut beats: Vec<&Occurrence> =
         seen().flat_map(|(_, s)| s.pace.recent()).filter(|beat| beat.term.is_some()).collect();
     let key = When::sort_key_among(&mut beats.iter().map(|beat| beat.when));
-    beats.sort_by_key(|beat| key(beat.when));
+    beats.stable_sort_by_key(|beat| key(beat.when));
     let (start, end) = (beats.first()?, beats.last()?);
     let (mut known, mut rises) = (*start, 0);
     for beat in &beats {

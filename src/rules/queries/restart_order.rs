@@ -9,6 +9,7 @@ use crate::{
     },
     facts::{Facts, HealthAnswer, MemberIndex},
     rules::finding_builder::{FindingBuilder, list},
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -39,7 +40,7 @@ pub(in crate::rules) fn order_by_recovery_time(facts: &Facts, draft: &mut Findin
         facts.member(*at).is_some_and(|member| member.not_running.is_some())
             || facts.answers_of(*at).any(HealthAnswer::is_refused)
     };
-    draft.members.sort_by_key(|at| (is_new(at), !is_halted(at), !is_seen(at)));
+    draft.members.stable_sort_by_key(|at| (is_new(at), !is_halted(at), !is_seen(at)));
     if draft.members.first().is_some_and(is_halted) {
         draft.value("halted", "");
     }

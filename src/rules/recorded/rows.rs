@@ -11,6 +11,7 @@ use crate::{
     facts::{Facts, Series},
     recording::format::{Note, Origin},
     rules::finding_builder::list,
+    sort::StableSort,
     state::claims::passes_checks,
     state::limits::CURRENT_FAULT_WINDOW,
     state::recorded::{
@@ -107,7 +108,7 @@ fn pattern_row(recorded: &Recorded<'_>, described: &Described<'_>, words: &Words
 fn summary(recorded: &Recorded<'_>, facts: &Facts, words: &Words) -> String {
     let texts = &words.recorded;
     let named = |sentence: &str, mut names: Vec<Untrusted>| {
-        names.sort();
+        names.stable_sort();
         names.dedup();
         let values = Values::from([("members", words.value(&list(&names)))]);
         (!names.is_empty()).then(|| fill(sentence, &values))

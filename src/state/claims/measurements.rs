@@ -4,6 +4,7 @@ use crate::{
     diagnosis::{Claim, Quantile, Subject, Tail, Timing},
     facts::{Facts, Window},
     parse::metrics::{Metric, histogram::Histogram},
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -42,7 +43,9 @@ pub fn disk_operations(facts: &Facts) -> Vec<Operations> {
             }));
         }
     }
-    all.sort_by(|a, b| (&a.member, a.quantity, a.window).cmp(&(&b.member, b.quantity, b.window)));
+    all.stable_sort_by(|a, b| {
+        (&a.member, a.quantity, a.window).cmp(&(&b.member, b.quantity, b.window))
+    });
     all
 }
 

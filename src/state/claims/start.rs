@@ -9,6 +9,7 @@ use crate::{
     diagnosis::{Claim, Finding, Impact, Ranked, Start, State, Subject},
     facts::{Facts, MemberIndex, MemberLog},
     parse::logbook::{Mark, Sighting},
+    sort::StableSort,
 };
 
 /// The longest pause between two lines of one fault: the prober complains about a lost peer every
@@ -63,7 +64,7 @@ pub(super) fn of_impact(facts: &Facts, ranked: &Ranked) -> Option<Claim<Start>> 
     earlier.retain(|((time, quote), _)| {
         *time < noticed.0 && !is_of_other_leader(facts, &members, quote)
     });
-    earlier.sort_by_key(|((time, quote), _)| (std::cmp::Reverse(*time), quote.citation()));
+    earlier.stable_sort_by_key(|((time, quote), _)| (std::cmp::Reverse(*time), quote.citation()));
     let (mut time, mut quote) = noticed;
     for (line, seen) in &earlier {
         if time.duration_since(line.0) <= MAX_PAUSE && !has_ceased_by(seen, time) {

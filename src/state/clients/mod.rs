@@ -10,6 +10,7 @@ use crate::{
     diagnosis::{Evidence, Moment},
     facts::Facts,
     parse::logbook::Mark,
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -108,7 +109,7 @@ pub struct ClientEvent {
 /// Returns the events of all known clients: lasting ones first, then the worst.
 pub fn events(facts: &Facts) -> Vec<ClientEvent> {
     let mut all: Vec<ClientEvent> = SOURCES.iter().flat_map(|source| source(facts)).collect();
-    all.sort_by_key(|event| (Reverse(event.state), event.effect, event.host.clone()));
+    all.stable_sort_by_key(|event| (Reverse(event.state), event.effect, event.host.clone()));
     all
 }
 

@@ -16,6 +16,7 @@ use super::{age::is_fresh, impact::quorum};
 use crate::{
     catalog::msg,
     facts::{Facts, MemberIndex},
+    sort::StableSort,
 };
 
 /// The data that is lost if a member's copy is removed, replaced or overwritten. A folder that is
@@ -67,7 +68,7 @@ impl<'f> Copies<'f> {
             copy.has_writes() && copy.is_usable() && !self.has_begun_anew(copy.member)
         };
         let mut holders: Vec<_> = self.all.iter().filter(is_holder).collect();
-        holders.sort_by_key(|copy| std::cmp::Reverse(copy.revision_number()));
+        holders.stable_sort_by_key(|copy| std::cmp::Reverse(copy.revision_number()));
         holders
     }
 

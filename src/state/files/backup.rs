@@ -7,6 +7,7 @@ use jiff::Timestamp;
 use crate::{
     bundle::Quote,
     facts::{DataFile, Facts, FileRole},
+    sort::StableSort,
     storage::figures::{Damage, DamageKind, Database, FileKind, SnapshotHash, Unread},
     text::Untrusted,
 };
@@ -143,7 +144,7 @@ impl<'f> Backup<'f> {
 pub fn backups(facts: &Facts) -> Vec<Backup<'_>> {
     let files = facts.files.iter().filter(|file| is_backup(facts, file));
     let mut all: Vec<Backup<'_>> = files.map(Backup::of).collect();
-    all.sort_by_key(|it| (Reverse(it.database().map(|it| it.revision)), it.file.path()));
+    all.stable_sort_by_key(|it| (Reverse(it.database().map(|it| it.revision)), it.file.path()));
     all
 }
 

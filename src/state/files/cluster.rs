@@ -8,6 +8,7 @@ use super::{
 };
 use crate::{
     facts::{DataDir, Facts, Membership, RaftLog, best_informed},
+    sort::StableSort,
     storage::figures::Id,
     text::Untrusted,
 };
@@ -85,7 +86,7 @@ impl<'f> StoredCluster<'f> {
         let judge = |dir| judge(facts, dir, membership.as_ref());
         let mut members: Vec<MemberFiles<'f>> = facts.data_dirs.iter().map(judge).collect();
         // The name of an input must not decide the order.
-        members.sort_by_cached_key(|it| {
+        members.stable_sort_by_cached_key(|it| {
             it.dir.member.map_or(it.dir.folder.clone(), |at| facts.key(at))
         });
         mark_copies(&mut members);
@@ -136,7 +137,9 @@ fn judge<'f>(
 /// A sound copy does not make the member's own files sound.
 fn mark_copies(members: &mut [MemberFiles<'_>]) {
     let mut order: Vec<&mut MemberFiles<'_>> = members.iter_mut().collect();
-    order.sort_by_key(|it| std::cmp::Reverse((it.dir.committed(), it.log.last(), !it.is_sound())));
+    order.stable_sort_by_key(|it| {
+        std::cmp::Reverse((it.dir.committed(), it.log.last(), !it.is_sound()))
+    });
     let mut seen = BTreeSet::new();
     for member in order.into_iter().filter(|member| member.is_member()) {
         if !seen.insert(member.id) {

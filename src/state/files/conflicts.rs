@@ -4,7 +4,7 @@ use super::{
     cluster::{MemberFiles, Role, StoredCluster},
     members::has_unbroken_wal,
 };
-use crate::{facts::Facts, state::impact::quorum};
+use crate::{facts::Facts, sort::StableSort, state::impact::quorum};
 
 /// The reason why no member can be chosen from the files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,7 +75,7 @@ fn second_quorum<'c, 'f>(
         let votes = |it: &&MemberFiles<'_>| it.id.is_some_and(|id| own.contains(&id));
         let mut alike: Vec<_> =
             removed().filter(votes).filter(|it| voters(it).as_ref() == Some(&own)).collect();
-        alike.sort_by_key(|it| it.id);
+        alike.stable_sort_by_key(|it| it.id);
         alike.dedup_by_key(|it| it.id);
         let is_quorum = alike.len() >= quorum(own.len());
         is_quorum.then(|| (Conflict::Memberships, [vec![kept], alike].concat()))

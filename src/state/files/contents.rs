@@ -5,6 +5,7 @@ use std::{cmp::Reverse, collections::BTreeSet};
 use crate::{
     facts::{DataFile, Facts, FileRole},
     parse::{etcdctl::Quoted, metrics::Metric},
+    sort::StableSort,
     storage::figures::{Database, Id, Prefix, RewrittenKey, SnapshotHash, Space},
 };
 
@@ -244,7 +245,7 @@ pub fn database_files(facts: &Facts) -> impl Iterator<Item = &DataFile> {
 /// report: the largest that shows the present state, or else the newest.
 pub fn contents(facts: &Facts) -> Vec<Contents<'_>> {
     let mut all: Vec<Contents<'_>> = database_files(facts).filter_map(Contents::of).collect();
-    all.sort_by_cached_key(|it| {
+    all.stable_sort_by_cached_key(|it| {
         let size = it.database.size_bytes;
         let present_size = it.is_present(facts).then_some(size);
         (Reverse((present_size, it.database.revision, size)), it.file.path())

@@ -6,6 +6,7 @@ use crate::{
     bundle::Quote,
     facts::{Facts, HostToolOutput, MemberIndex},
     parse::tool_output::Certificate,
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -88,9 +89,9 @@ pub fn all(facts: &Facts) -> Vec<CertificateEnd> {
         let is_unique = one.role != "other" && one.host.is_some();
         (one.host.clone(), one.role, one.subject.clone().filter(|_| !is_unique))
     };
-    all.sort_by_cached_key(|one| (identity(one), std::cmp::Reverse(one.ends)));
+    all.stable_sort_by_cached_key(|one| (identity(one), std::cmp::Reverse(one.ends)));
     all.dedup_by_key(|one| identity(one));
-    all.sort_by_key(|one| one.ends);
+    all.stable_sort_by_key(|one| one.ends);
     all
 }
 

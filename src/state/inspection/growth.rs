@@ -13,6 +13,7 @@ use crate::{
     facts::{Facts, MemberIndex, SampledMetrics, Series},
     parse::{host::df::FileSystem, logbook::Mark, metrics::Metric},
     recording::Signal,
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -138,7 +139,7 @@ pub fn databases(facts: &Facts) -> Vec<Forecast> {
         }
         out.extend(forecast.map(|forecast| Forecast { member, host, ..forecast }));
     }
-    out.sort_by_key(|forecast| forecast.seconds_left);
+    out.stable_sort_by_key(|forecast| forecast.seconds_left);
     out
 }
 
@@ -299,7 +300,7 @@ pub fn file_systems(facts: &Facts) -> Vec<Forecast> {
         facts.series.iter().filter_map(|series| disk_by_series(facts, series)).collect();
     let rows = capacity::file_systems(facts).into_iter();
     out.extend(rows.filter_map(|(host, row)| disk_by_earlier_bundle(facts, host?, row)));
-    out.sort_by_key(|forecast| forecast.seconds_left);
+    out.stable_sort_by_key(|forecast| forecast.seconds_left);
     out
 }
 

@@ -4,7 +4,10 @@ use super::{
     cause::{Cause, Observation, decide},
     track::{Span, TimedStep, Track},
 };
-use crate::recording::{Signal, Trigger};
+use crate::{
+    recording::{Signal, Trigger},
+    sort::StableSort,
+};
 
 /// Bad steps that are at most this far apart are one episode.
 pub(super) const MAX_PAUSE_MS: i64 = 10_000;
@@ -117,7 +120,7 @@ pub(super) fn find(tracks: &[Track<'_>]) -> Vec<Episode> {
         };
         episodes.extend(judge(span, &|at| !is_long(at)).filter(|one| !is_consequence(one)));
     }
-    episodes.sort_by_key(|episode| episode.span);
+    episodes.stable_sort_by_key(|episode| episode.span);
     episodes
 }
 

@@ -27,7 +27,7 @@ use super::{
         CURRENT_FAULT_WINDOW, MANY_EPISODES, MAX_IRREGULAR_PERIOD, MAX_MILD_PERIOD, MIN_RECURRENCES,
     },
 };
-use crate::facts::Facts;
+use crate::{facts::Facts, sort::StableSort};
 
 /// An episode is over when this many quiet milliseconds have been measured after it.
 const QUIET_AFTER_EPISODE_MS: i64 = 30_000;
@@ -86,7 +86,7 @@ impl<'f> Recorded<'f> {
             .collect();
         let unmeasured_ms = unmeasured_since(&tracks, facts);
         patterns.iter_mut().for_each(|pattern| pattern.age(unmeasured_ms));
-        patterns.sort_by_key(|pattern| {
+        patterns.stable_sort_by_key(|pattern| {
             let count = pattern.episodes.len();
             std::cmp::Reverse((pattern.is_harmful(), pattern.course, count))
         });
@@ -138,7 +138,7 @@ fn settle_disk_or_cpu(groups: &mut BTreeMap<Key, Vec<Episode>>) {
         let cause = if is_disk { Cause::DiskStall } else { Cause::CpuShortage };
         let settled = |episode| Episode { cause, is_uncertain: !is_disk, ..episode };
         let mut all: Vec<Episode> = cpu.into_iter().chain(disk).map(settled).collect();
-        all.sort_by_key(|episode| episode.span);
+        all.stable_sort_by_key(|episode| episode.span);
         groups.insert((cause, members), all);
     }
 }
@@ -147,7 +147,7 @@ fn settle_disk_or_cpu(groups: &mut BTreeMap<Key, Vec<Episode>>) {
 /// A stall of shared storage does not reach the limit on every member each time.
 fn join_subsets(groups: BTreeMap<Key, Vec<Episode>>) -> Vec<(Key, Vec<Episode>)> {
     let mut groups: Vec<_> = groups.into_iter().collect();
-    groups.sort_by_key(|((_, members), _)| std::cmp::Reverse(members.len()));
+    groups.stable_sort_by_key(|((_, members), _)| std::cmp::Reverse(members.len()));
     let mut joined: Vec<(Key, Vec<Episode>)> = Vec::new();
     for ((cause, members), episodes) in groups {
         let wider = joined.iter_mut().find(|((other, all), more)| {
@@ -158,7 +158,7 @@ fn join_subsets(groups: BTreeMap<Key, Vec<Episode>>) -> Vec<(Key, Vec<Episode>)>
         match wider {
             Some((_, all)) => {
                 all.extend(episodes);
-                all.sort_by_key(|episode| episode.span);
+                all.stable_sort_by_key(|episode| episode.span);
             }
             None => joined.push(((cause, members), episodes)),
         }

@@ -13,6 +13,7 @@ use super::{
 };
 use crate::{
     facts::Facts,
+    sort::StableSort,
     state::{episodes::Episode as LoggedEpisode, stalls::keep_rhythm, witness::Witness},
 };
 
@@ -42,7 +43,7 @@ pub(super) fn join_stalls(
             (stall.cause, stall.is_by_rhythm, stall.is_uncertain) = (key.0, true, true);
         }
         own.append(&mut added);
-        own.sort_by_key(|episode| episode.span);
+        own.stable_sort_by_key(|episode| episode.span);
         groups.retain(|_, episodes| {
             episodes.retain(|it| !UNEXPLAINED.contains(&it.cause) || !spans.contains(&it.span));
             !episodes.is_empty()

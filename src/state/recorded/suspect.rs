@@ -11,6 +11,7 @@ use crate::{
     facts::{Facts, MemberIndex, Series},
     parse::series::{Job, JobRun, Step, User},
     recording::Signal,
+    sort::StableSort,
     state::limits::MIN_RECURRENCES,
     text::Untrusted,
 };
@@ -273,7 +274,7 @@ impl<'f> Search<'_, 'f> {
         let hosts = self.facts.jobs.iter().filter(|host| self.is_own(host.member));
         let fits = hosts.flat_map(|host| &host.jobs).filter_map(|job| self.fit(job));
         let mut fits: Vec<(Suspect<'f>, i64)> = fits.collect();
-        fits.sort_by_key(|(suspect, delay)| (std::cmp::Reverse(suspect.hits), *delay));
+        fits.stable_sort_by_key(|(suspect, delay)| (std::cmp::Reverse(suspect.hits), *delay));
         let (best, least_delay) = fits.first()?;
         let equal = fits.iter().filter(|(other, delay)| {
             other.hits == best.hits

@@ -4,6 +4,7 @@ use crate::{
     facts::{Facts, MemberIndex, Series},
     parse::series::Step,
     recording::{Interval, Signal, Trigger, format::Origin},
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -103,7 +104,7 @@ impl<'f> Track<'f> {
     /// Returns the tracks of all members whose etcd was measured.
     pub fn all(facts: &'f Facts) -> Vec<Self> {
         let mut series: Vec<&Series> = facts.series.iter().filter(|one| is_of_etcd(one)).collect();
-        series.sort_by_key(|one| (one.origin, one.step_ms));
+        series.stable_sort_by_key(|one| (one.origin, one.step_ms));
         let offsets = if series.is_empty() { Default::default() } else { facts.clock_offsets() };
         let mut tracks: Vec<Self> = Vec::new();
         for one in series {
@@ -118,7 +119,7 @@ impl<'f> Track<'f> {
                 track.fill_gaps(one, ahead_ms);
             }
         }
-        tracks.sort_by(|a, b| a.name.cmp(&b.name));
+        tracks.stable_sort_by(|a, b| a.name.cmp(&b.name));
         tracks
     }
 
@@ -128,7 +129,7 @@ impl<'f> Track<'f> {
         let all = series.steps.iter().map(timed);
         let new: Vec<_> = all.filter(|timed| self.between(timed.span).is_empty()).collect();
         self.steps.extend(new);
-        self.steps.sort_by_key(|timed| timed.span);
+        self.steps.stable_sort_by_key(|timed| timed.span);
     }
 
     /// Returns the steps that overlap a span.

@@ -20,6 +20,7 @@ use crate::{
         Facts, MemberLog,
         clocks::{Clocks, Placement},
     },
+    sort::StableSort,
     state::witness::is_of_server,
 };
 
@@ -62,7 +63,7 @@ impl<'f> Account<'f> {
 
     fn of(who: Who, mut logs: Vec<&'f MemberLog>, clocks: &Clocks) -> Self {
         // The longest copy of a log is the one that is cited.
-        logs.sort_by_key(|log| Reverse(log.log.lines));
+        logs.stable_sort_by_key(|log| Reverse(log.log.lines));
         let (mut slices, mut copies) = (0, BTreeMap::<_, usize>::new());
         for seen in logs.iter().copied().flat_map(|log| log.log.sightings()) {
             slices += seen.activity.slices().len();
@@ -131,7 +132,7 @@ fn undated_ends(log: &MemberLog, clock: Placement) -> Vec<Trace<'_>> {
 /// Sorts traces. The journal and raft write whole seconds beside etcd's fractions, so such a line
 /// is moved to a nanosecond after the one that it follows in its second.
 fn sort_by_time(traces: &mut [Trace<'_>]) {
-    traces.sort_by_cached_key(|it| (it.first.as_second(), it.first_line));
+    traces.stable_sort_by_cached_key(|it| (it.first.as_second(), it.first_line));
     for second in traces.chunk_by_mut(|a, b| a.first.as_second() == b.first.as_second()) {
         let mut previous: Option<(Timestamp, &Citation)> = None;
         for trace in second.iter_mut() {
@@ -143,6 +144,6 @@ fn sort_by_time(traces: &mut [Trace<'_>]) {
             }
             previous = Some((trace.first, trace.first_line));
         }
-        second.sort_by_key(|trace| trace.first);
+        second.stable_sort_by_key(|trace| trace.first);
     }
 }

@@ -7,7 +7,10 @@ use jiff::SignedDuration;
 use super::{
     Detail, Happening, Who, account::Account, happening::joined, runs::Runs, trace::Trace,
 };
-use crate::{catalog::msg, diagnosis::StoryKind, facts::Facts, parse::logbook::bursts::MAX_GAP};
+use crate::{
+    catalog::msg, diagnosis::StoryKind, facts::Facts, parse::logbook::bursts::MAX_GAP,
+    sort::StableSort,
+};
 
 /// Whether the lines are told as a change of the cluster.
 pub(super) fn tells(trace: &Trace<'_>) -> bool {
@@ -58,7 +61,7 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
     let mut all = joined(others, MAX_GAP, u64::max);
     name_disarmed(&mut all);
     // An id joins and leaves only once. A member that was cut off logs that when it catches up.
-    of_members.sort_by_key(|(id, _)| *id);
+    of_members.stable_sort_by_key(|(id, _)| *id);
     for same_id in of_members.chunk_by(|a, b| a.0 == b.0) {
         let who = same_id.first().map_or(Who::Unknown, |(id, _)| Who::of_id(*id, facts));
         let changes = same_id.iter().map(|(_, change)| change.clone()).collect();
@@ -73,7 +76,7 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
 
 /// Puts each disarming on the member for which that alarm was raised, or on each of several.
 fn name_disarmed(all: &mut Vec<Happening>) {
-    all.sort_by_key(|it| it.from);
+    all.stable_sort_by_key(|it| it.from);
     let mut raised: BTreeMap<Detail, BTreeSet<Who>> = BTreeMap::new();
     for it in std::mem::take(all) {
         if it.kind == StoryKind::Alarm {

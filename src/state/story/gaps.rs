@@ -14,6 +14,7 @@ use super::{
 use crate::{
     diagnosis::{GapPlace, LogGap, StoryKind, TimeSpan},
     facts::{Facts, clocks::Clocks},
+    sort::StableSort,
     state::witness::Witness,
 };
 
@@ -58,7 +59,7 @@ pub fn log_gaps(facts: &Facts, clocks: &Clocks, all: &[Happening]) -> Vec<LogGap
             }
         }
     }
-    gaps.sort_by(|a, b| (&a.member, a.span).cmp(&(&b.member, b.span)));
+    gaps.stable_sort_by(|a, b| (&a.member, a.span).cmp(&(&b.member, b.span)));
     gaps
 }
 

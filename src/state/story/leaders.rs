@@ -18,6 +18,7 @@ use crate::{
     catalog::{MessageId, msg},
     diagnosis::{Importance, StoryKind},
     facts::Facts,
+    sort::StableSort,
     state::limits::{SEVERE_STALL, START_GRACE},
 };
 
@@ -89,7 +90,7 @@ pub(super) fn happenings(members: &[(Account<'_>, Runs)], facts: &Facts) -> Vec<
         .map(|(it, _)| (&it.who, it.times(&[NAMES_LEADER, WITHOUT_LEADER].concat())))
         .collect();
     for ((term, id), mut notices) in terms {
-        notices.sort_by_key(|notice| notice.trace.first);
+        notices.stable_sort_by_key(|notice| notice.trace.first);
         let leader = Who::of_id(id, facts);
         if !raft_lines.get(&leader).is_some_and(|own| is_refuted(&notices, &leader, own)) {
             all.extend(of_term(term, &leader, &notices, transfers.get(&leader)));

@@ -18,6 +18,7 @@ use crate::{
     diagnosis::StoryKind,
     facts::Facts,
     parse::logbook::bursts::MAX_GAP,
+    sort::StableSort,
     state::limits::{QUIET_TIME, START_GRACE, STOP_GRACE},
 };
 
@@ -78,7 +79,7 @@ pub(super) fn happenings(
     let told = Spans::by_member(&losses, |it| it.length() > STOP_GRACE);
     let mut elections: Vec<&Happening> =
         known.iter().filter(|it| it.kind == StoryKind::Election).collect();
-    elections.sort_by_key(|it| it.from);
+    elections.stable_sort_by_key(|it| it.from);
     let unaware =
         members.iter().flat_map(|(account, runs)| deposed_unaware(account, runs, &elections));
     losses.extend(

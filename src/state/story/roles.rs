@@ -17,6 +17,7 @@ use crate::{
     catalog::msg,
     diagnosis::{Condition, LogState, MsRange, PartState, StoryKind},
     facts::Facts,
+    sort::StableSort,
 };
 
 /// The finest slices of a log. Within a wider one the order of the lines is lost.
@@ -138,7 +139,7 @@ impl Log<'_> {
                 _ => turns.push((event.until, Turn::Ended)),
             }
         }
-        turns.sort_by_key(|(at, _)| *at);
+        turns.stable_sort_by_key(|(at, _)| *at);
         turns
     }
 

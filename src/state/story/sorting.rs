@@ -2,10 +2,12 @@
 
 use std::{cmp::Ordering, mem::replace};
 
+use crate::sort::StableSort;
+
 /// Like [`slice::sort_by`], but sorts indices and then swaps each item into its place.
 pub(super) fn sort_large<T>(items: &mut [T], order: impl Fn(&T, &T) -> Ordering) {
     let mut sorted: Vec<(usize, &T)> = items.iter().enumerate().collect();
-    sorted.sort_by(|a, b| order(a.1, b.1));
+    sorted.stable_sort_by(|a, b| order(a.1, b.1));
     let mut sources: Vec<usize> = sorted.into_iter().map(|(at, _)| at).collect();
     for start in 0..items.len() {
         // Each place of a cycle becomes its own source once it is filled.

@@ -12,10 +12,13 @@ use super::{
     status_hash::StatusHash,
     tree::{Entry, Visitor},
 };
-use crate::storage::{
-    digests,
-    figures::{Alarm, Database, Figure, Id, Member, Space},
-    protobuf,
+use crate::{
+    sort::StableSort,
+    storage::{
+        digests,
+        figures::{Alarm, Database, Figure, Id, Member, Space},
+        protobuf,
+    },
 };
 
 /// The most members, voters, learners and alarms that are kept. A cluster has up to about seven.
@@ -228,8 +231,8 @@ impl Buckets {
         let marks = database.scheduled_compaction.max(database.finished_compaction);
         database.revision = database.last_record_revision.max(marks.unwrap_or(0)).max(1);
         database.status_hash = is_tree_whole.then(|| self.status_hash.finish());
-        database.removed.sort();
-        members.sort_by_key(|member| member.id);
+        database.removed.stable_sort();
+        members.stable_sort_by_key(|member| member.id);
         space.is_estimate = !is_tree_whole;
 
         let mut details = self.history.finish(&mut database, &mut space);

@@ -2,9 +2,12 @@
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
-use crate::storage::{
-    figures::Prefix,
-    kubernetes::{self, Object},
+use crate::{
+    sort::StableSort,
+    storage::{
+        figures::Prefix,
+        kubernetes::{self, Object},
+    },
 };
 
 /// The most prefixes and the most writers that are told apart. Large clusters have some hundreds.
@@ -128,13 +131,13 @@ impl Prefixes {
         let size = |line: &Prefix| Reverse(line.live_bytes + line.old_bytes);
         let mut named: Vec<(Prefix, Vec<PrefixId>)> =
             by_name.into_iter().map(|(name, ids)| (self.line(name, &ids), ids)).collect();
-        named.sort_by_key(|(line, _)| size(line));
+        named.stable_sort_by_key(|(line, _)| size(line));
         let unlisted = named.split_off(named.len().min(LISTED_PREFIXES));
         others.extend(unlisted.into_iter().flat_map(|(_, ids)| ids));
 
         let mut lines: Vec<Prefix> = named.into_iter().map(|(line, _)| line).collect();
         lines.extend((!others.is_empty()).then(|| self.line(None, &others)));
-        lines.sort_by_key(size);
+        lines.stable_sort_by_key(size);
         lines
     }
 

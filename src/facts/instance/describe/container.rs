@@ -12,6 +12,7 @@ use crate::{
         instance::{Compose, Container, ContainerState, Engine, PublishedPort, Volume},
     },
     parse::host::properties::Property,
+    sort::StableSort,
     text::Untrusted,
 };
 
@@ -25,7 +26,7 @@ const CPU_PERIOD_US: u64 = 100_000;
 pub(super) fn all(blocks: &[&Vec<Property>]) -> Vec<Container> {
     let mut all: Vec<Container> =
         blocks.iter().take(MAX_CONTAINERS).filter_map(|block| read(block)).collect();
-    all.sort_by_key(|it| {
+    all.stable_sort_by_key(|it| {
         let created = Fields(&it.fields).time(&["status.createdAt", "Created"]);
         let time = created.as_ref().or(it.started.as_ref()).map(|time| time.value);
         Reverse((time, it.restarts.as_ref().map(|count| count.value)))
@@ -137,7 +138,7 @@ impl<'f> Fields<'f> {
     fn list(self, list: &str) -> Vec<Known<Untrusted>> {
         let mut items: Vec<_> = self.0.iter().filter(|(path, _)| is_item_of(list, path)).collect();
         // The paths are sorted as text, in which 10 comes before 2.
-        items.sort_by_key(|(path, _)| path.len());
+        items.stable_sort_by_key(|(path, _)| path.len());
         items.into_iter().map(|(_, item)| item.clone()).collect()
     }
 

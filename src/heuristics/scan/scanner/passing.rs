@@ -11,6 +11,7 @@ use crate::{
         scan::foreign::{Author, Record, RecordKind},
     },
     line::journal_header::LastHeader,
+    sort::StableSort,
 };
 
 /// The number of kinds up to which the first words of a message make a kind of their own, as they
@@ -151,7 +152,7 @@ impl SignScanner<'_> {
             kinds.iter().filter_map(|(held, count)| Some((held.line()?, *count))).collect();
         self.passed.keys.clear();
         (self.passed.held_bytes, self.passed.previous) = (0, None);
-        lasts.sort_by_key(|(last, _)| last.number());
+        lasts.stable_sort_by_key(|(last, _)| last.number());
         for (last, count) in lasts {
             let is_earlier = last.number() < self.last.1;
             let end = is_earlier.then(|| (take(&mut self.last), self.time, self.observed.writers));

@@ -8,6 +8,7 @@ use super::{
     INSTANCE_LABELS, Labels, MAX_LABELS, TYPES, decimal_length, is_known, is_valid_value,
     label_name, number, parse_number,
 };
+use crate::sort::StableSort;
 
 /// A line that is unambiguously part of an exposition.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -51,7 +52,7 @@ impl<'a> Sample<'a> {
         {
             labels.push((label_name(name), value.into()));
         }
-        labels.sort();
+        labels.stable_sort();
         labels
     }
 

@@ -5,6 +5,7 @@ use crate::{
     catalog::{Defect, Need, Release, format_release},
     facts::Facts,
     rules::queries::defect_needs::is_used,
+    sort::StableSort,
 };
 
 /// The defects that an upgrade of this cluster should fix.
@@ -40,7 +41,7 @@ impl<'f> Fixes<'f> {
         let can_strike = |defect: &&'f Defect| defect.needs.iter().all(&mut is_met);
         let mut relevant: Vec<&Defect> =
             facts.defects.all.iter().filter(can_strike).chain(shown).collect();
-        relevant.sort_by_key(|defect| defect.harms);
+        relevant.stable_sort_by_key(|defect| defect.harms);
         let distribution = facts.platform.as_ref().and_then(|known| known.value.distribution());
         Self { relevant, running, distribution }
     }

@@ -96,6 +96,16 @@ fn no_file_has_a_vague_name() {
 }
 
 #[test]
+fn the_program_sorts_through_one_function() {
+    assert_no_complaints(
+        &source_files::rust_files("src")
+            .iter()
+            .flat_map(|(path, text)| source_files::check_sorts(path, text))
+            .collect::<Vec<_>>(),
+    );
+}
+
+#[test]
 fn each_rule_page_is_complete() {
     let names = source_files::names_in("src/rules/pages");
     let gaps =
@@ -148,6 +158,15 @@ fn a_forbidden_dependency_is_reported_with_its_location() {
     assert!(errors[0].contains("`facts` stands below `text`"), "{errors:?}");
     let errors = check_in_small_crate("src/facts/mod.rs", "fn f() { crate::text::escape() }");
     assert!(errors[0].contains("`facts` may use parse (types)"), "{errors:?}");
+}
+
+#[test]
+fn a_sort_of_the_standard_library_is_reported_outside_tests() {
+    let code =
+        "a.stable_sort_by_key(f);\nb.sort_by_key(f);\nc.sort_unstable();\nmod tests {\nd.sort();";
+    let errors = source_files::check_sorts("src/text.rs", code);
+    assert_eq!(errors.len(), 1, "{errors:?}");
+    assert!(errors[0].starts_with("src/text.rs:2 "), "{errors:?}");
 }
 
 #[test]

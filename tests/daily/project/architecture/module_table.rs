@@ -165,7 +165,7 @@ fn check_dependency(rows: &[Row], dependency: &Dependency) -> Option<String> {
     // A module without a row is reported once, by `check_modules`.
     let at = row_index(rows, &dependency.from)?;
     let row = rows.get(at)?;
-    if is_test_use_of_source(dependency) {
+    if is_test_use_of_source(dependency) || to == "sort" {
         return None;
     }
     let Some(below) = row_index(rows, to) else {

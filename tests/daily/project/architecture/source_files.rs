@@ -67,6 +67,32 @@ pub(crate) fn check_module_doc(path: &str, text: &str) -> Option<String> {
     })
 }
 
+/// The sorts that the standard library compiles anew for each closure or type. `sort_unstable` is
+/// not among them, because the few types of number share their code.
+const LARGE_SORTS: [&str; 6] = [
+    "sort",
+    "sort_by",
+    "sort_by_key",
+    "sort_by_cached_key",
+    "sort_unstable_by",
+    "sort_unstable_by_key",
+];
+
+/// Returns a complaint for each large sort in a file, outside its tests.
+pub(crate) fn check_sorts(path: &str, text: &str) -> Vec<String> {
+    if path == "src/sort.rs" || path.ends_with("tests.rs") || path.contains("/tests/") {
+        return Vec::new();
+    }
+    let program = text.split("\nmod tests {").next().unwrap_or(text);
+    let has_sort = |line: &str| LARGE_SORTS.iter().any(|name| line.contains(&format!(".{name}(")));
+    let lines = program.lines().zip(1..).filter(|(line, _)| has_sort(line));
+    lines
+        .map(|(_, number)| {
+            format!("{path}:{number} adds 10 kB to the program: use crate::sort::StableSort")
+        })
+        .collect()
+}
+
 /// Names that do not identify a subject.
 const VAGUE_NAMES: &[&str] =
     &["util", "utils", "helper", "helpers", "common", "misc", "manager", "managers"];
