@@ -15,8 +15,8 @@
 )]
 
 mod bare;
+mod base;
 mod collector;
-mod common;
 #[path = "../support/recorded.rs"]
 mod recorded;
 mod selftest;

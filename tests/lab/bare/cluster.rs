@@ -19,7 +19,7 @@ use crate::{
         tls::{Authority, GOOD, Pair, Validity},
         unit::Unit,
     },
-    common::{dice::Dice, program::describe_output, store::programs},
+    base::{dice::Dice, program::describe_output, store::programs},
 };
 
 /// The maximum time to wait for a cluster condition.

@@ -8,7 +8,7 @@ use std::{
     sync::atomic::{AtomicU32, Ordering},
 };
 
-use crate::{bare::plan::Disk, common::program::must};
+use crate::{bare::plan::Disk, base::program::must};
 
 /// The memory that backs a frail disk. WAL files are preallocated and use almost none, so this
 /// lasts a while.

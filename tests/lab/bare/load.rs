@@ -5,7 +5,7 @@ use std::{fmt::Write as _, sync::Arc};
 
 use crate::{
     bare::{cluster::Cluster, task::Task},
-    common::{dice::Dice, program::describe_output},
+    base::{dice::Dice, program::describe_output},
 };
 
 /// The size and rate of the writes.

@@ -20,7 +20,7 @@ use cluster::Cluster;
 use node::Node;
 use plan::Plan;
 
-use crate::common::{dice::Dice, program};
+use crate::base::{dice::Dice, program};
 
 /// The path of the program under trial in a node.
 pub(crate) const PROGRAM: &str = "/tmp/etcd-triage";

@@ -4,7 +4,7 @@ use std::{net::Ipv4Addr, sync::Arc};
 
 use crate::{
     bare::node::{Blueprint, Node},
-    common::{dice::Dice, program::must},
+    base::{dice::Dice, program::must},
 };
 
 /// The clients' host, whose bridge connects all members. It is isolated from this machine's

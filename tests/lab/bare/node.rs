@@ -15,7 +15,7 @@ use crate::{
         journal::{Host, Journal},
         plan::Disk,
     },
-    common::{
+    base::{
         dice::Dice,
         program::{self, must},
     },

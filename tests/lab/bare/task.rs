@@ -15,7 +15,7 @@ use std::{
 
 use crate::{
     bare::{journal::now_us, node::Node},
-    common::program::{command, must, run},
+    base::program::{command, must, run},
 };
 
 /// How long a program may take to start, or to end once it was killed.

@@ -7,7 +7,7 @@ use tempfile::TempDir;
 
 use crate::{
     bare::journal::now_us,
-    common::program::{PATH, must},
+    base::program::{PATH, must},
 };
 
 const CONFIG: &str = "[ca]\ndefault_ca = own\n[own]\ndatabase = index\nserial = serial\nnew_certs_dir = .\ndefault_md = sha256\n\

@@ -13,8 +13,8 @@ use crate::{
         node::Node,
         plan::Plan,
     },
+    base::dice::Dice,
     collector::{analyze_isolated, manifest, run_collect, script::run_script},
-    common::dice::Dice,
 };
 
 /// Writes without a pause, to all members.

@@ -12,8 +12,8 @@ use crate::{
         node::Node,
         plan::{Plan, Settings},
     },
+    base::{dice::Dice, program::describe_output},
     collector::{analyze_isolated, manifest, run_collect},
-    common::{dice::Dice, program::describe_output},
 };
 
 fn state<'a>(manifest: &'a Value, path: &str) -> &'a str {

@@ -15,7 +15,7 @@ use tempfile::TempDir;
 
 use crate::{
     bare::{PROGRAM, bring_program, node::Node},
-    common::program::{self, describe_output},
+    base::program::{self, describe_output},
 };
 
 /// The folder of a node into which `collect` writes.

@@ -13,8 +13,8 @@ use crate::{
         node::Node,
         plan::{Plan, Settings},
     },
+    base::{dice::Dice, program::describe_output},
     collector::{analyze_isolated, manifest, run_collect},
-    common::{dice::Dice, program::describe_output},
 };
 
 /// Collects on a node with the script, and returns the bundle. Installs the program first, because

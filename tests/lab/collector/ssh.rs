@@ -19,8 +19,8 @@ use crate::{
         sshd::{USUAL, await_port, generate, serve},
         task::Task,
     },
+    base::{dice::Dice, program::describe_output},
     collector::{analyze_isolated, manifest, run_collect},
-    common::{dice::Dice, program::describe_output},
 };
 
 /// Extra sshd settings for a host that hangs after login.

@@ -120,7 +120,7 @@ fn assert_gap_is_told(history: &Value, why: &str) {
 #[test]
 #[ignore = "needs ETCD_TRIAGE_SURVIVAL; this takes five minutes"]
 fn a_recorder_that_is_killed_at_twenty_moments_loses_less_than_a_minute() {
-    crate::common::request::requested("ETCD_TRIAGE_SURVIVAL");
+    crate::base::request::requested("ETCD_TRIAGE_SURVIVAL");
     let cluster = healthy(ONE, 1);
     let node = &cluster.members[0].node;
     bring_program(node);
@@ -151,7 +151,7 @@ fn a_recorder_that_is_killed_at_twenty_moments_loses_less_than_a_minute() {
 #[test]
 #[ignore = "needs ETCD_TRIAGE_SURVIVAL; this takes four minutes"]
 fn a_recorder_goes_on_while_etcds_disk_is_full_and_also_after_a_kill() {
-    crate::common::request::requested("ETCD_TRIAGE_SURVIVAL");
+    crate::base::request::requested("ETCD_TRIAGE_SURVIVAL");
     let cluster = healthy(ONE, 2);
     let node = &cluster.members[0].node;
     bring_program(node);
@@ -175,7 +175,7 @@ fn a_recorder_goes_on_while_etcds_disk_is_full_and_also_after_a_kill() {
 #[test]
 #[ignore = "needs ETCD_TRIAGE_SURVIVAL; this takes four minutes"]
 fn rows_that_never_reached_a_full_disk_are_told_as_a_gap() {
-    crate::common::request::requested("ETCD_TRIAGE_SURVIVAL");
+    crate::base::request::requested("ETCD_TRIAGE_SURVIVAL");
     let cluster = healthy(ONE, 3);
     let node = &cluster.members[0].node;
     bring_program(node);

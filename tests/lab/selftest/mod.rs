@@ -20,7 +20,7 @@ use crate::{
         node::Node,
         plan::{Plan, Settings},
     },
-    common::{dice::Dice, program},
+    base::{dice::Dice, program},
 };
 
 fn has_all(text: &str, words: &[&str]) {

@@ -65,7 +65,7 @@ fn round(selection: &str) -> Round {
 }
 
 fn run_selected(playing: Playing) {
-    round(&crate::common::request::requested("ETCD_TRIAGE_TRIALS")).run(playing);
+    round(&crate::base::request::requested("ETCD_TRIAGE_TRIALS")).run(playing);
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn trials_are_judged() {
 #[test]
 #[ignore = "needs ETCD_TRIAGE_TRIALS; prints the trials that it selects, with their draws"]
 fn trials_are_listed() {
-    let selected = round(&crate::common::request::requested("ETCD_TRIAGE_TRIALS"));
+    let selected = round(&crate::base::request::requested("ETCD_TRIAGE_TRIALS"));
     println!("\n{}", round::listing(&selected.trials));
 }
 
@@ -98,7 +98,7 @@ fn trials_are_listed() {
 #[ignore = "needs ETCD_TRIAGE_FIXTURE and ETCD_TRIAGE_TRIALS; stores a played trial in fixtures/"]
 fn trials_are_recorded() {
     let [selection, name] =
-        ["ETCD_TRIAGE_TRIALS", "ETCD_TRIAGE_FIXTURE"].map(crate::common::request::requested);
+        ["ETCD_TRIAGE_TRIALS", "ETCD_TRIAGE_FIXTURE"].map(crate::base::request::requested);
     fixture::record_requested(&round(&selection), &name);
 }
 

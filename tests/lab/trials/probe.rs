@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{
     bare::{journal::now_us, plan::Plan},
-    common::program::command,
+    base::program::command,
 };
 
 const SCRIPT: &str = include_str!("probe");

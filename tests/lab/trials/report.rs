@@ -4,7 +4,7 @@ use std::{fs, path::Path, time::Duration};
 
 use serde_json::Value;
 
-use crate::common::program;
+use crate::base::program;
 
 /// A debug build on a busy machine needs a minute for the log of an API server that has lost etcd.
 pub(super) const ANALYSIS_LIMIT: Duration = Duration::from_secs(240);

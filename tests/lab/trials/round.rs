@@ -19,7 +19,7 @@ use super::{
     transcript::Transcript,
     truth::{Collection, Demand, Question, Truth},
 };
-use crate::common::program;
+use crate::base::program;
 
 /// With more void trials than this, in percent, a round of the whole lot says too little to pass.
 const VOID_PERCENT: usize = 20;

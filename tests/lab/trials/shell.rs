@@ -10,7 +10,7 @@ use std::{
 };
 
 use super::{site::Site, transcript::plain};
-use crate::common::program::command;
+use crate::base::program::command;
 
 /// Begins the lines with which the shell talks to the lab.
 const SIGNAL: &str = "@lab ";

@@ -18,7 +18,7 @@ use crate::{
         cluster::{Cluster, DATA},
         node::Node,
     },
-    common::{
+    base::{
         program::{self, describe_output},
         store::{programs, store},
     },

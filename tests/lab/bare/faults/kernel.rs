@@ -1,7 +1,7 @@
 //! Copies this machine's kernel messages about a node to that node's journal, as if it had its own
 //! kernel.
 
-use crate::{bare::node::Node, common::program::must};
+use crate::{bare::node::Node, base::program::must};
 
 /// Returns the time of the latest kernel message, in microseconds since boot. A line count would
 /// not work, because the ring buffer drops old lines.

@@ -1,6 +1,6 @@
 //! Membership changes, leader transfer and maintenance commands.
 
-use crate::{bare::cluster::Cluster, common::program::describe_output};
+use crate::{bare::cluster::Cluster, base::program::describe_output};
 
 /// Runs etcdctl on a member; it must succeed.
 pub(crate) fn etcdctl(cluster: &Cluster, member_index: usize, arguments: &[&str]) -> String {

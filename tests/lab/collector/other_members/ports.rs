@@ -8,8 +8,8 @@ use crate::{
         plan::Plan,
         tls::{Authority, GOOD},
     },
+    base::dice::Dice,
     collector::analyze_isolated,
-    common::dice::Dice,
 };
 
 /// Starts three members from the files of a distribution, `k3s` or `rke2`. `exposes_metrics` is

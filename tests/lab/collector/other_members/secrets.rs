@@ -3,8 +3,8 @@
 use super::{Files, collect_both_ways};
 use crate::{
     bare::{cluster::Cluster, plan::Plan, task::Task},
+    base::dice::Dice,
     collector::run_collect,
-    common::dice::Dice,
 };
 
 /// Every planted secret begins with this.

@@ -38,7 +38,7 @@ fn measure(cluster: &Cluster, state: &str, limit: Duration) -> Vec<String> {
 #[test]
 #[ignore = "needs ETCD_TRIAGE_TIMING; this takes five minutes"]
 fn collections_are_timed() {
-    crate::common::request::requested("ETCD_TRIAGE_TIMING");
+    crate::base::request::requested("ETCD_TRIAGE_TIMING");
     let mut late = Vec::new();
     for members in [3, 5] {
         let mut cluster = healthy(Plan { members, ..Plan::of("3.5.30").tls() }, 54);

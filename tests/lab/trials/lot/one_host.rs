@@ -3,7 +3,7 @@
 
 use crate::{
     bare::plan::Plan,
-    common::dice::Dice,
+    base::dice::Dice,
     trials::scenarios::bare::{
         Case, Collecting, named,
         past::{CURABLE, Past},

@@ -1,6 +1,6 @@
 //! Draws the trials of the timeline. `benches/timeline/trials.md` has the method and the figures.
 
-use crate::{common::dice::Dice, trials::platform::Platform};
+use crate::{base::dice::Dice, trials::platform::Platform};
 
 const VERSIONS: [&str; 5] = ["3.5.30", "3.4.23", "3.5.16", "3.5.1", "3.3.25"];
 const RUNS_UNDER_SYSTEMD: usize = 4;

@@ -1,6 +1,6 @@
 //! Draws the trials of faults that recur. `benches/watch.md` has the method and the figures.
 
-use crate::common::dice::Dice;
+use crate::base::dice::Dice;
 
 const VERSIONS: [&str; 5] = ["3.4.23", "3.5.16", "3.5.30", "3.6.17", "3.7.5"];
 const RUNS_OF_EACH_FAULT: usize = 4;

@@ -13,7 +13,7 @@ use serde_json::Value;
 use self::{events::Outcome, traces::Trace};
 use super::{Named, Verdict};
 use crate::{
-    common::program::{self, describe_output},
+    base::program::{self, describe_output},
     trials::{
         injections::{Injections, journal_file},
         report::{ANALYSIS_LIMIT, items},

@@ -6,7 +6,7 @@ use super::{
     faults::is_curable,
 };
 use crate::{
-    common::dice::Dice,
+    base::dice::Dice,
     trials::{
         collector::Way,
         kind::{Kind, Need, allows_auth, are_compatible},

@@ -1,6 +1,6 @@
 //! Draws without putting back, so that a round has each choice in its planned share.
 
-use crate::common::dice::Dice;
+use crate::base::dice::Dice;
 
 pub(super) fn shuffled<T>(mut items: Vec<T>, dice: &mut Dice) -> Vec<T> {
     for last in (1..items.len()).rev() {

@@ -2,7 +2,7 @@
 
 use super::deck::Deck;
 use crate::{
-    common::dice::Dice,
+    base::dice::Dice,
     trials::{
         collector::Way,
         kind::{Data, Kind, Victims, are_compatible, versions_on},

@@ -10,7 +10,7 @@ use deck::shuffled;
 
 use super::{OWN_HOSTS, Trial, one_host};
 use crate::{
-    common::dice::Dice,
+    base::dice::Dice,
     trials::{
         kind::{KNOWN, Kind},
         platform::Platform,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{bare_cases, kinds_of, real_cases, round_named};
 use crate::{
-    common::dice::Dice,
+    base::dice::Dice,
     trials::{
         kind::{Kind, VERSIONS, are_compatible, sets},
         lot::select,

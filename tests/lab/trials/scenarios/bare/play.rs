@@ -14,7 +14,7 @@ use crate::{
         plan::Plan,
         sshd::admit,
     },
-    common::{
+    base::{
         dice::Dice,
         program::{self, describe_output},
     },

@@ -10,7 +10,7 @@ use crate::{
         load::{self, Load, put_values},
         plan::Plan,
     },
-    common::dice::Dice,
+    base::dice::Dice,
 };
 
 /// The cluster that a scenario acts on.

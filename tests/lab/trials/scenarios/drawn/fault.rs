@@ -4,7 +4,7 @@ use std::{thread, time::Duration};
 
 use super::variables;
 use crate::{
-    common::program::describe_output,
+    base::program::describe_output,
     trials::{
         kind::{Data, Kind, Victims},
         operator::situation::{Correction, Deed},

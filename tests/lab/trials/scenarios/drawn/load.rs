@@ -1,7 +1,7 @@
 //! A steady load from an application outside the hosts.
 
 use super::script::FOLDER;
-use crate::{common::program::describe_output, trials::scene::Scene};
+use crate::{base::program::describe_output, trials::scene::Scene};
 
 /// Starts the application, and returns when each member has taken a write. It ends with the site.
 pub(in crate::trials) fn start(scene: &mut Scene) {

@@ -15,7 +15,7 @@ use case::{Case, History};
 use fault::Fault;
 
 use crate::{
-    common::dice::Dice,
+    base::dice::Dice,
     trials::{
         collector::Collector,
         kind::Need,

@@ -5,7 +5,7 @@ use std::fs;
 
 use super::script;
 use crate::{
-    common::{program::describe_output, store::programs},
+    base::{program::describe_output, store::programs},
     trials::{platform::Platform, scenarios::bare::past::UPGRADES, scene::Scene},
 };
 

@@ -3,7 +3,7 @@
 use super::host::Host;
 use crate::{
     bare::{cluster::Cluster, task::Task},
-    common::program::describe_output,
+    base::program::describe_output,
 };
 
 /// The keys that large lists return: 12,000 of 1 KiB.

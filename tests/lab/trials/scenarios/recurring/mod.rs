@@ -20,7 +20,7 @@ use crate::{
         cluster::{Cluster, DATA},
         plan::Plan,
     },
-    common::dice::Dice,
+    base::dice::Dice,
     trials::{
         desk::Desk,
         lot::watch::{Fault, Kind, QUIET_SECS, Run},

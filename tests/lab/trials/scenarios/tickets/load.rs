@@ -4,7 +4,7 @@ use std::{fs, process::Child};
 
 use super::wait;
 use crate::{
-    common::program::command,
+    base::program::command,
     trials::{scene::Scene, truth::Expected},
 };
 

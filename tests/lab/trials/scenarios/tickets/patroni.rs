@@ -13,7 +13,7 @@ use crate::{
     bare::{
         cluster::Cluster, faults::process::rolling_restart, node::Node, plan::Plan, task::Task,
     },
-    common::{dice::Dice, program::must},
+    base::{dice::Dice, program::must},
     trials::{
         probe::holds_within,
         scene::Scene,

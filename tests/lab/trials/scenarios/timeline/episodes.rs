@@ -8,7 +8,7 @@ use crate::{
         network::{Traffic, Way, cut, heal},
         process,
     },
-    common::{dice::Dice, program::describe_output},
+    base::{dice::Dice, program::describe_output},
     trials::{
         injections::Action, lot::timeline::Episode, probe::now_ms,
         scenarios::collecting::jobs::INSTALL,

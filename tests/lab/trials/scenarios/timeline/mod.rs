@@ -7,7 +7,7 @@ use std::{fs, sync::PoisonError, thread, time::Duration};
 use super::bare::SETUP;
 use crate::{
     bare::{cluster::Cluster, plan::Plan},
-    common::dice::Dice,
+    base::dice::Dice,
     trials::{
         desk::Desk,
         injections::{Action, Injection, Injections, journal_file},
