@@ -160,6 +160,13 @@ fn public_hosts_and_settings_stay() {
 }
 
 #[test]
+fn the_link_in_a_certificate_error_does_not_make_curl_a_host() {
+    let text =
+        "curl: (60) SSL certificate problem\nMore details here: https://curl.se/docs/sslcerts.html";
+    assert_eq!(all(text), text);
+}
+
+#[test]
 fn only_what_was_asked_for_is_replaced() {
     let names_masked = masked(&learnt(JOURNAL, &[Hide::Names]), JOURNAL);
     assert!(

@@ -21,7 +21,7 @@ const PUBLIC: &str = "members members-http members-metrics members-peer localhos
     kubernetes.default.svc.cluster.local etcd.io k8s.io kubernetes.io github.com githubusercontent.com golang.org \
     google.golang.org go.dev coreos.com quay.io gcr.io docker.io docker.com redhat.com freedesktop.org systemd.io \
     ubuntu.com debian.org centos.org kernel.org ntp.org prometheus.io grafana.com rancher.io rancher.com k3s.io rke2.io \
-    openshift.com suse.com fedoraproject.org googleapis.com metadata.google.internal";
+    openshift.com suse.com fedoraproject.org googleapis.com metadata.google.internal curl.se curl.haxx.se";
 
 /// The prefixes of pseudonyms, which are followed by digits.
 const PSEUDONYM_PREFIXES: [&str; 8] = [
