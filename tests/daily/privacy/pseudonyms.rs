@@ -93,6 +93,17 @@ fn masked(masks: &Masks, files: &Files) -> Files {
     files
 }
 
+/// Returns the files with each manifest in the program's layout, or `None` if they have it already.
+/// Masking writes the script's manifest anew, which moves the lines that a report cites.
+fn with_rewritten_manifests(files: &Files) -> Option<Files> {
+    let mut rewritten = files.clone();
+    for (_, bytes) in rewritten.iter_mut().filter(|(path, _)| path.ends_with("manifest.json")) {
+        let manifest = Manifest::read(&String::from_utf8_lossy(bytes)).unwrap().unwrap();
+        *bytes = manifest.to_text().unwrap().into_bytes();
+    }
+    (rewritten != *files).then_some(rewritten)
+}
+
 fn report(diagnosis: &Diagnosis) -> (String, Value) {
     let (mut text, mut json) = (Vec::new(), Vec::new());
     render::text::write(diagnosis, &EN, 100, &mut text).unwrap();
@@ -162,7 +173,8 @@ fn complaints(fixture: &Path) -> Vec<String> {
     if masked(&masks, &shared) != shared {
         failures.push("a second pass changes something".to_owned());
     }
-    let (_, mut plain) = report(diagnosis_of(fixture));
+    let rewritten = with_rewritten_manifests(&files).map(|files| diagnose_files(&files));
+    let (_, mut plain) = report(rewritten.as_ref().unwrap_or_else(|| diagnosis_of(fixture)));
     let (_, hidden) = report(&diagnose_files(&shared));
     let mut back: Value = serde_json::from_str(&unmasked(&masks, &hidden.to_string())).unwrap();
     normalize(&mut plain);

@@ -465,6 +465,8 @@ const UNKNOWN_VALUES: &[(&str, &str)] = &[
     ("cloudos-wal-not-found", "DATA_DIR"),
     ("cloudos-wal-not-found-files", "DATA_DIR"),
     ("hostile", "DATA_DIR"),
+    ("trial-docker-daemon-fails", "PASSWORD"),
+    ("trial-systemd-all-stopped", "BACKUP_FILE"),
     // Each member has a different directory, and the lines do not identify the member.
     ("upgrade-members-returned-3.6.14", "DATA_DIR"),
     ("upgrade-v2-requests-3.6.14", "DATA_DIR"),
