@@ -81,7 +81,8 @@ impl Cluster {
     /// Returns the log of the first member's start.
     fn log(&self, path: &str, command: &str) -> Vec<File> {
         let head = r#""level":"info","ts":"2026-03-04T08:00:00.250Z","caller":"embed/etcd.go:1""#;
-        let (id, (name, peer), all) = (self.0, &self.1[0], self.initial_cluster());
+        let (id, (name, peer), all) =
+            (self.0, self.1.first().expect("a member"), self.initial_cluster());
         let text = format!(
             "{{{head},\"msg\":\"starting an etcd server\",\"etcd-version\":\"3.5.30\",\
              \"name\":\"{name}\",\"initial-advertise-peer-urls\":[\"{peer}\"],\
@@ -96,7 +97,7 @@ impl Cluster {
     /// Returns the manifest of the first member's static pod on node-1.
     fn manifest(&self) -> Vec<File> {
         const PATH: &str = "/etc/kubernetes/manifests/etcd.yaml";
-        let (name, all) = (&self.1[0].0, self.initial_cluster());
+        let (name, all) = (&self.1.first().expect("a member").0, self.initial_cluster());
         let yaml = format!(
             "apiVersion: v1\nkind: Pod\nmetadata:\n  name: etcd\nspec:\n  containers:\n  \
              - command:\n    - etcd\n    - --name={name}\n    - --initial-cluster={all}\n    \

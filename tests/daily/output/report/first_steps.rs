@@ -68,9 +68,9 @@ fn faults_of_page(page: &str, steps: &[Step], full: &[(usize, usize)]) -> Vec<&'
     let is_cut = shown.len() < steps.len();
     let is_shown = |at: usize| shown.iter().any(|(_, position)| *position == at);
     let positions = |is_meant: fn(&Step) -> bool| {
-        (0..steps.len()).filter(move |at| is_meant(&steps[*at])).collect::<Vec<_>>()
+        (0..steps.len()).filter(move |at| steps.get(*at).is_some_and(is_meant)).collect::<Vec<_>>()
     };
-    let last = shown.last().map(|(_, at)| &steps[*at]);
+    let last = shown.last().and_then(|(_, at)| steps.get(*at));
     let faults = [
         (!full.starts_with(&shown), "the steps are not the first ones of the full report"),
         (
