@@ -203,6 +203,7 @@ fn rows_that_never_reached_a_full_disk_are_told_as_a_gap() {
 }
 
 #[test]
+#[ignore = "needs root; tests/run runs it"]
 fn a_ring_takes_nothing_of_the_reserve_and_holds_the_last_hour_in_memory() {
     const HOUR_MS: i64 = 3_600_000;
     let cluster = healthy(ONE, 4);
